@@ -60,6 +60,7 @@ struct Problem {
   bool may_be_fault = false;             ///< An injected fault may have caused it, or may not.
   bool is_last_known = false;            ///< The nodes had it before they went down.
   std::optional<Proof> proof = {};       ///< If set, a restart replaces the harmless step.
+  std::optional<NodeId> taker = {};      ///< The node that now has their address.
 };
 
 [[nodiscard]] inline bool is_about_certificate(const Problem& problem) {

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/base/clock.hpp"
@@ -213,6 +214,7 @@ struct Connectivity {
   std::string sentence;   ///< What has been cut for a while, for people; else empty.
   /// The links that are not whole, which say what `cuts` means. Older releases have none.
   std::optional<std::vector<LinkRecord>> links = {};
+  std::vector<std::pair<NodeId, NodeId>> lasting = {};  ///< In `sentence`. Not in the stream.
   FAULTLINE_FIELDS(valid, sentence, kTheRestCanWait, reason, cuts, links);
 };
 

@@ -333,7 +333,7 @@ AlertSelection selection_of_all(const AlertsPart& part) {
 
 std::string error_of(const poll::ReadHealth& health) {
   if (health.ok) return "";
-  return health.took_ms ? printable(health.error) : "Prometheus has not answered yet";
+  return health.took_ms ? printable(health.error) : words_of({FactCode::prometheus_awaited});
 }
 
 bool is_in_incident(const ClusterSnapshot& judged) {

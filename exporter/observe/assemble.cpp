@@ -51,8 +51,7 @@ FaultView aged(FaultView fault, bool heard, WallTime now) {
   constexpr milliseconds kUndoingTakes{10'000};
   if (!is_open(fault.state) || now <= fault.expires_at + kUndoingTakes) return fault;
   fault.overdue = true;
-  if (!heard)
-    fault.reason = "chaosd does not respond: it is not known whether the fault was reverted";
+  if (!heard) fault.reason = words_of({FactCode::revert_unknown});
   return fault;
 }
 

@@ -1,11 +1,11 @@
 #include "exporter/observe/client_load.hpp"
 
 #include <algorithm>
-#include <string>
 #include <utility>
 #include <vector>
 
 #include "common/base/maps.hpp"
+#include "exporter/observe/facts/fact.hpp"
 #include "exporter/observe/nodes/standing.hpp"
 
 namespace faultline::observe {
@@ -44,7 +44,7 @@ Samples samples_of(const sources::MetricsPart& part, MachineOffset /*machine*/) 
   return samples;
 }
 
-ClientLoad unknown(std::string reason) { return {.reason = std::move(reason)}; }
+ClientLoad unknown(FactCode why) { return {.reason = words_of({why})}; }
 
 ClientLoad load_of(const StatementCounts& counts, milliseconds period) {
   const double seconds = static_cast<double>(period.count()) / 1000.0;
@@ -61,7 +61,7 @@ ClientLoad load_of(const StatementCounts& counts, milliseconds period) {
 /// Rates are added; quantiles are those of all statements together.
 ClientLoad total_of(const std::map<NodeId, ClientLoad>& nodes,
                     const sources::Latencies& latencies) {
-  ClientLoad all = unknown("no node has measurements yet");
+  ClientLoad all = unknown(FactCode::load_unmeasured);
   for (const auto& [id, load] : nodes) {
     if (!load.valid) continue;
     all.valid = true;
@@ -79,7 +79,7 @@ ClientLoad total_of(const std::map<NodeId, ClientLoad>& nodes,
 LoadTrack compare(LoadTrack track, const LoadTrack& last) {
   sources::Latencies latencies;
   for (auto& [id, sample] : track.samples) {
-    auto& load = track.nodes[id] = unknown("read only once yet");
+    auto& load = track.nodes[id] = unknown(FactCode::load_read_once);
     const auto earlier = value_at(last.samples, id).value_or(sample);
     if (earlier.at == sample.at && last.nodes.contains(id)) {
       // Not read again: it was not its turn, or its page is still on its way.
@@ -87,7 +87,7 @@ LoadTrack compare(LoadTrack track, const LoadTrack& last) {
       sample = earlier;
     } else if (earlier.at < sample.at) {
       const auto counts = sample.counts.since(earlier.counts);
-      load = counts ? load_of(*counts, sample.at - earlier.at) : unknown("the node has restarted");
+      load = counts ? load_of(*counts, sample.at - earlier.at) : unknown(FactCode::load_reset);
       if (counts) sample.latencies = counts->latencies;
     }
     latencies += sample.latencies;
@@ -103,9 +103,9 @@ ObserverTime newest(const Samples& samples) {
 }
 
 template <class Part>
-LoadTrack follow(const std::optional<poll::Reading<Part>>& reading, LoadTrack track,
-                 const char* off, milliseconds age_max, MachineOffset machine, ObserverTime now) {
-  if (!reading || !reading->part) return {.all = unknown(reading ? "never read" : off)};
+LoadTrack follow(const std::optional<poll::Reading<Part>>& reading, LoadTrack track, FactCode off,
+                 milliseconds age_max, MachineOffset machine, ObserverTime now) {
+  if (!reading || !reading->part) return {.all = unknown(reading ? FactCode::never_read : off)};
   if (reading->part != track.part) {
     LoadTrack next{reading->part, samples_of(*reading->part, machine)};
     // It is negative if no node has figures.
@@ -120,12 +120,12 @@ LoadTrack follow(const std::optional<poll::Reading<Part>>& reading, LoadTrack tr
     track.all.at = std::max(track.all.at, load.at);
   }
   if (!track.all.at || machine.time_at(now) - *track.all.at <= age_max) return track;
-  return {track.part, track.samples, {}, unknown("the last measurements are too old")};
+  return {track.part, track.samples, {}, unknown(FactCode::load_old)};
 }
 
 ClientLoad load_at(NodeId id, const LoadTrack& track) {
-  const auto* absent = "the last read had no measurements of this node";
-  return value_at(track.nodes, id).value_or(unknown(track.all.valid ? absent : track.all.reason));
+  if (track.nodes.contains(id)) return track.nodes.at(id);
+  return track.all.valid ? unknown(FactCode::load_absent) : ClientLoad{.reason = track.all.reason};
 }
 
 /// As a load balancer decides: by /health?ready=1, or by a connection that fails.
@@ -151,9 +151,9 @@ ClientLoad balanced(const ClientLoad& all, const std::vector<NodeView>& nodes) {
 }  // namespace
 
 LoadMemory measure_load(const Readings& readings, const LoadMemory& before, ObserverTime now) {
-  return {follow(readings.probe, before.clients, "the probe is off", kProbeAgeMax, readings.machine,
-                 now),
-          follow(readings.metrics, before.traffic, "the metrics collector is off", kMetricsAgeMax,
+  return {follow(readings.probe, before.clients, FactCode::probe_off, kProbeAgeMax,
+                 readings.machine, now),
+          follow(readings.metrics, before.traffic, FactCode::metrics_off, kMetricsAgeMax,
                  readings.machine, now)};
 }
 
@@ -170,7 +170,7 @@ ClusterSnapshot with_load(ClusterSnapshot snapshot, const LoadMemory& load,
   }
   // Behind one address the probe's failures are its own, not the clients'.
   if (snapshot.clients.valid && std::ranges::all_of(snapshot.nodes, is_out_of_reach)) {
-    snapshot.clients = unknown("the probe cannot connect to any node from here");
+    snapshot.clients = unknown(FactCode::probe_shut_out);
     for (auto& node : snapshot.nodes) node.clients = snapshot.clients;
   }
   snapshot.clients_balanced = balanced(snapshot.clients, snapshot.nodes);

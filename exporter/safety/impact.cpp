@@ -8,7 +8,6 @@
 
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
-#include "common/cluster/system_ranges.hpp"
 #include "common/report/bounds.hpp"
 #include "common/report/impact_sentence.hpp"
 #include "exporter/observe/problems/problems.hpp"
@@ -203,16 +202,14 @@ Status check(const ImpactBasis& basis, const ImpactQuestion& question) {
 /// How long any answer waits for readings that are newer than the question.
 constexpr milliseconds kFirstLook{300};
 
-ImpactReason reason_for_no(const Impact& impact, const Fact& without) {
-  const auto already = *impact.quorum_lost_already;
-  if (*impact.quorum_lost == 0)
-    return {ReasonCode::outage, words_of({outage_lasts, {}, already, 0, {without}}), impact.nodes,
-            already};
-  const auto lose = words_of({.code = lose_quorum, .parts = {without}});
-  const auto sentence =
-      report::ranges_would(report::quorum_loss_of(impact), lose, impact.ranges_total) +
-      including_system_ranges(impact.system_ranges);
-  return {ReasonCode::quorum_lost, sentence, impact.nodes, impact.quorum_lost};
+Fact reason_for_no(const Impact& impact, const Fact& without) {
+  const auto [least, most] = report::quorum_loss_of(impact);
+  if (most == 0) return {outage_lasts, {}, *impact.quorum_lost_already, 0, {without}};
+  return {.code = stop_is_unsafe,
+          .count = most,
+          .total = *impact.ranges_total,
+          .parts = {{.code = lose_quorum, .count = least, .parts = {without}}},
+          .names = impact.system_ranges};
 }
 
 Checklist check_fault(const ImpactBasis& basis, const ImpactQuestion& question, WallTime now,
@@ -241,7 +238,8 @@ Impact with_answer(Impact impact, const Checklist& list, const ImpactBasis& basi
   } else if (list.obstacle->code == ReasonCode::quorum_lost &&
              *impact.quorum_lost + *impact.quorum_lost_already > 0) {
     impact.answer = YesNo::no;
-    impact.reasons = {reason_for_no(impact, without_asked(question))};
+    const auto why = reason_for_no(impact, without_asked(question));
+    impact.reasons = {{kind_of(why.code).reason, words_of(why), impact.nodes, why.count}};
     advise(impact, remedy_for(basis, question, list.nodes));
   } else {
     if (list.is_no && list.obstacle->code != ReasonCode::quorum_lost) impact.answer = YesNo::no;
@@ -267,7 +265,7 @@ Impact with_answer(Impact impact, const Checklist& list, const ImpactBasis& basi
 
 Status check_nodes(const ImpactBasis& basis, const ImpactQuestion& question) {
   if (!basis.anything_read || basis.nodes.empty()) {
-    return Error{ErrorCode::unavailable, "no node of the cluster is known yet"};
+    return Error{ErrorCode::unavailable, words_of({no_node_known})};
   }
   const auto known = basis.nodes | std::views::transform(&observe::NodeRecord::id);
   for (const auto* list : {&question.nodes, &question.from}) {

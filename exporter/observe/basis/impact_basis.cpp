@@ -50,7 +50,7 @@ ReadingTimes looks_of(const Readings& readings, bool is_whole) {
   if (readings.containers) looks.chaosd = readings.containers->health;
   const auto& metrics = readings.metrics;
   looks.pages_missing = metrics && metrics->health.ok && metrics->part->in_turns;
-  looks.zones_error = "the zones collector is off";
+  looks.zones_error = words_of({FactCode::zones_off});
   if (const auto& zones = readings.zones) {
     const auto& health = zones->health;
     looks.zones_error = zones->reads > 0 ? health.error : "";

@@ -107,8 +107,8 @@ struct Listing {
 
 Ranges list_ranges(const ImpactBasis* basis, const sources::RangeLeases* leases, WallTime now) {
   Ranges ranges;
-  ranges.reason = basis == nullptr ? "no node of the cluster is known yet"
-                                   : words_of(doubt_of_all(*basis, now).value_or(Fact{}));
+  ranges.reason = words_of(basis == nullptr ? Fact{FactCode::no_node_known}
+                                            : doubt_of_all(*basis, now).value_or(Fact{}));
   if (basis == nullptr || basis->placement == nullptr) return ranges;
   ranges.total = basis->placement->groups.ranges();
   ranges.read_at = basis->machine.time_at(basis->placement_read_at);

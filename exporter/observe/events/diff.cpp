@@ -6,6 +6,7 @@
 #include "common/cluster/links.hpp"
 #include "common/report/subjects.hpp"
 #include "exporter/observe/facts/fact.hpp"
+#include "exporter/observe/nodes/connectivity.hpp"
 #include "exporter/observe/nodes/liveness.hpp"
 
 namespace faultline::observe {
@@ -119,14 +120,13 @@ void add_node(EventList& list, const NodeView& before, const NodeView& after, No
 
 void add_connectivity(EventList& list, const ClusterSnapshot& before,
                       const ClusterSnapshot& after) {
-  const auto& cuts = after.connectivity.sentence;
-  if (before.connectivity.sentence == cuts) return;
+  const auto& had = before.connectivity.lasting;
+  const auto& cuts = after.connectivity.lasting;
+  if (cuts == had || fact_of_cuts(cuts) == fact_of_cuts(had)) return;
   // What is no longer known for sure is not mended.
   if (cuts.empty() && !are_links_whole(after.connectivity)) return;
-  const auto severity = cuts.empty() ? Severity::info : Severity::warning;
-  list.add_of_cluster(
-      EventKind::connectivity, severity, cuts.empty() ? "mended" : "cut",
-      {.code = cuts.empty() ? FactCode::links_mended : FactCode::quoted, .quote = cuts});
+  list.add_of_cluster(EventKind::connectivity, cuts.empty() ? Severity::info : Severity::warning,
+                      cuts.empty() ? "mended" : "cut", fact_of_cuts(cuts));
 }
 
 /// Two gateways have reported different states for longer than it takes to read both.
@@ -221,9 +221,9 @@ void link_causes(std::vector<ClusterEvent>& events, ContainerEvents& containers)
       continue;
     }
     event.cause_id = before->second.id;
-    // The fault behind both says more than the container.
-    if (event.cause.empty()) event.cause = before->second.sentence;
-    if (!event.fault_id) event.fault_id = before->second.fault_id;
+    if (event.fault_id) continue;  // The fault behind both says more than the container.
+    event.cause = before->second.sentence;
+    event.fault_id = before->second.fault_id;
   }
 }
 

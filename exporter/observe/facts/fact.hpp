@@ -18,6 +18,8 @@ enum class FactCode : std::uint16_t {
 #undef FACT
 };
 
+inline constexpr std::size_t kNodesNamedMax = 8;  ///< Of more nodes, {nodes} gives the number.
+
 /// Holds what a rule has found. Rules return facts, and never read their words.
 struct Fact {
   FactCode code = FactCode::no_part;

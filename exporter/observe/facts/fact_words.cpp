@@ -2,6 +2,8 @@
 #include "common/cluster/alerts.hpp"
 #include "common/cluster/marks.hpp"
 #include "common/cluster/problem_kinds.hpp"
+#include "common/cluster/system_ranges.hpp"
+#include "common/report/bounds.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/subjects.hpp"
 #include "exporter/observe/facts/fact.hpp"
@@ -20,7 +22,6 @@ using enum ReasonCode;
 using enum YesNo;
 using Fix = ProblemCode;
 constexpr bool kLasts = true;
-constexpr std::size_t kNodesNamedMax = 8;
 
 struct Row {
   std::string_view words;
@@ -67,6 +68,10 @@ std::string value_of(std::string_view mark, const Fact& fact) {
   if (mark == "tables") return report::table_words(fact.names, std::ssize(fact.names));
   if (mark.starts_with("quote"))
     return fact.quote.empty() ? "" : std::string{mark.substr(5)} + fact.quote;
+  if (mark == "system") return including_system_ranges(fact.names);
+  if (mark == "ranges would")  // The part says what they would do, and how many are sure to.
+    return report::ranges_would({fact.parts[0].count, fact.count}, words_of(fact.parts[0]),
+                                fact.total);
   if (mark == "time") return report::duration(*fact.time);
   if (mark == "age") return duration_text(*fact.time, DurationForm::age);
   if (mark == "clock") return duration_text(*fact.time, DurationForm::clock);

@@ -11,7 +11,6 @@ namespace faultline::observe {
 
 namespace {
 
-constexpr auto kUnclear = "the counts of lost connections do not show which nodes are isolated";
 constexpr std::size_t kWholeRowsMax = 16;  ///< Nodes; beyond, a row lists its problems only.
 
 struct Reports {
@@ -132,8 +131,8 @@ void fill_row(NodeView& node, const std::vector<NodeView>& nodes,
 
 /// The cuts that have lasted between nodes that the cluster counts on: one that is not live is
 /// reported as such. Only the counts of a link's own ends can end it.
-std::optional<Fact> lasting_cuts(const LinksByPair& links, const Reports& reports,
-                                 const std::vector<NodeView>& nodes) {
+std::vector<LinkPair> lasting_cuts(const LinksByPair& links, const Reports& reports,
+                                   const std::vector<NodeView>& nodes) {
   const auto serves = [&](NodeId id) {
     const auto* node = find_node(nodes, id);
     return node != nullptr && !is_given_up(*node);
@@ -144,7 +143,7 @@ std::optional<Fact> lasting_cuts(const LinksByPair& links, const Reports& report
     const bool goes_on = link.fails ? is_broken(link) : misses_one(link.a) && misses_one(link.b);
     if (goes_on && link.has_lasted && serves(link.a) && serves(link.b)) lasting.push_back(pair);
   }
-  return lasting.empty() ? std::nullopt : std::optional{fact_of_cuts(lasting)};
+  return lasting;
 }
 
 }  // namespace
@@ -158,10 +157,11 @@ Connectivity fill_connectivity(Nodes& nodes, const PeerCounter& counter,
                         ? explain(reports, nodes.views)
                         : std::vector(std::from_range, reports.named);
   const bool clear = cuts && !reports.missing;
-  Connectivity connectivity{clear && !reports.lost.empty(), cuts ? "" : kUnclear, {}, ""};
+  Connectivity connectivity{clear && !reports.lost.empty(), "", {}, ""};
+  if (!cuts) connectivity.reason = words_of({FactCode::counts_unclear});
   if (reports.missing)
     connectivity.reason = words_of({FactCode::connections_unreported, {*reports.missing}});
-  if (reports.lost.empty()) connectivity.reason = "no node reports its connections";
+  if (reports.lost.empty()) connectivity.reason = words_of({FactCode::connections_unknown});
 
   LinksByPair links;
   for (const auto& link : before) links.emplace(LinkPair{link.a, link.b}, link);
@@ -176,8 +176,8 @@ Connectivity fill_connectivity(Nodes& nodes, const PeerCounter& counter,
   connectivity.links = links | std::views::values | std::ranges::to<std::vector>();
   const auto* statuses = fresh(readings.kv_status, now, kKvStatusAgeMax);
   for (auto& node : nodes.views) fill_row(node, nodes.views, statuses, links, clear);
-  nodes.cuts = lasting_cuts(links, reports, nodes.views);
-  if (nodes.cuts) connectivity.sentence = words_of(*nodes.cuts);
+  const auto& lasting = connectivity.lasting = lasting_cuts(links, reports, nodes.views);
+  if (!lasting.empty()) connectivity.sentence = words_of(fact_of_cuts(lasting));
   return connectivity;
 }
 
@@ -220,6 +220,7 @@ std::optional<std::vector<LinkPair>> between(const std::set<NodeId>& left,
 
 Fact fact_of_cuts(const std::vector<LinkPair>& pairs) {
   constexpr std::size_t kNamedMax = 3;
+  if (pairs.empty()) return {FactCode::links_mended};
   std::map<NodeId, std::set<NodeId>> unseen;
   Fact each{.code = FactCode::pairs_cut, .count = std::ssize(pairs) - std::int64_t{kNamedMax}};
   for (const auto& [a, b] : pairs) {
@@ -232,7 +233,12 @@ Fact fact_of_cuts(const std::vector<LinkPair>& pairs) {
   const auto missed = std::ranges::max(unseen | std::views::values, {}, std::ranges::size);
   const auto side = ids_where(unseen, [&](const auto& misses) { return misses == missed; });
   if (pairs.size() == 1 || side.size() * missed.size() != pairs.size()) return each;
-  return {FactCode::side_cut, side, 0, 0, {{FactCode::nodes_named, {std::from_range, missed}}}};
+  // Of a large side only the size is told, so the same fact stands for any nodes.
+  const auto told = [](const auto& ids) {
+    return ids.size() > kNodesNamedMax ? std::vector<NodeId>(ids.size())
+                                       : std::vector(std::from_range, ids);
+  };
+  return {FactCode::side_cut, told(side), 0, 0, {{FactCode::nodes_named, told(missed)}}};
 }
 
 }  // namespace faultline::observe

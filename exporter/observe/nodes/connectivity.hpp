@@ -33,7 +33,7 @@ struct Nodes;
     const std::set<NodeId>& left, const std::set<NodeId>& right,
     const std::map<NodeId, std::int64_t>& lost);
 
-/// Says who cannot reach whom. `pairs` is not empty.
+/// Says who cannot reach whom, or that all can if there are no `pairs`.
 [[nodiscard]] Fact fact_of_cuts(const std::vector<LinkPair>& pairs);
 
 }  // namespace faultline::observe

@@ -43,10 +43,10 @@ auto badness(Liveness state) {
   return std::ranges::find(kOrder, state);
 }
 
-NodeLiveness unproven(std::string reason, Liveness state = Liveness::unknown) {
+NodeLiveness unproven(const Fact& reason, Liveness state = Liveness::unknown) {
   NodeLiveness liveness;
   liveness.state = state;
-  liveness.reason = std::move(reason);
+  liveness.reason = words_of(reason);
   return liveness;
 }
 
@@ -75,9 +75,9 @@ NodeLiveness judge_liveness(NodeView& node, const std::vector<Witness>& witnesse
     worst->disagreement_since = worst->read_at;
   }
   if (worst) return *worst;
-  if (any_valid(witnesses)) return unproven("no node has a liveness record for it");
+  if (any_valid(witnesses)) return unproven({FactCode::no_record});
   if (report.answers && report.not_live())
-    return unproven("it reports itself not live", Liveness::suspect);
+    return unproven({FactCode::says_not_live}, Liveness::suspect);
   for (const auto& witness : witnesses) {
     const auto* row = row_of(*witness.view, node.id);
     if (row == nullptr || !report.silent) continue;
@@ -86,9 +86,8 @@ NodeLiveness judge_liveness(NodeView& node, const std::vector<Witness>& witnesse
     liveness.reason = words_of({.code = FactCode::also_silent, .quote = liveness.reason});
     return liveness;
   }
-  if (witnesses.empty()) return unproven("gossip was not read recently");
-  return unproven(
-      words_of({.code = FactCode::gossip_untrusted, .parts = {witnesses.front().flaw}}));
+  if (witnesses.empty()) return unproven({FactCode::gossip_old});
+  return unproven({.code = FactCode::gossip_untrusted, .parts = {witnesses.front().flaw}});
 }
 
 /// A witness that was just cut off sees the records of the others expire, some before its own. So
@@ -282,7 +281,7 @@ void fill_liveness(NodeView& node, const NodeView& before, const SelfReport& rep
       is_named_despite_its_mark(before, inventory.directory, readings)) {
     liveness.state = Liveness::dead;
     liveness.is_marked_but_named = true;
-    liveness.reason = "it is marked as decommissioned, but ranges still have replicas on it";
+    liveness.reason = words_of({FactCode::marked_but_named});
   }
   // DB Console calls such a node decommissioned even while ranges wait for it.
   if (liveness.state == Liveness::dead &&

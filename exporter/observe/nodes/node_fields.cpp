@@ -11,14 +11,11 @@ namespace faultline::observe {
 
 namespace {
 
-/// The reason of a process or probe that is unknown because its node is new here.
-constexpr auto kNotProbed = "not probed yet";
-
 /// Of a node that the sources do not dial.
 NodeProcess not_probed(NodeId id, const Readings& readings, const Directory& directory,
                        const NodeView& before) {
   NodeProcess process;
-  process.reason = kNotProbed;
+  process.reason = words_of({FactCode::not_probed_yet});
   if (const auto other = directory.replaced_by.find(id); other != directory.replaced_by.end()) {
     process.reason = words_of({FactCode::address_reused, {other->second}});
     // While its record holds it runs somewhere else, at an address that we do not know.
@@ -30,7 +27,7 @@ NodeProcess not_probed(NodeId id, const Readings& readings, const Directory& dir
     process.read_at = readings.machine.time_at(readings.process->health.read_at);
   } else if (before.liveness.state == Liveness::decommissioned && is_silent(before.process)) {
     process = before.process;
-    process.reason = "decommissioned and stopped; not probed any more";
+    process.reason = words_of({FactCode::probed_no_more});
   }
   return process;
 }
@@ -87,7 +84,7 @@ NodeProcess process_of(NodeId id, const Readings& readings, const Directory& dir
                        const NodeView& before, ObserverTime now) {
   NodeProcess process;
   if (fresh(readings.process, now, kProcessAgeMax) == nullptr) {
-    process.reason = readings.process ? "not probed recently" : "the process probe is off";
+    process.reason = words_of({readings.process ? FactCode::process_old : FactCode::process_off});
   } else if (const auto* probe = process_probe_of(id, readings, directory, now)) {
     // A process that has no store is not the node that had its address, or not yet.
     process.state = probe->awaits_init ? ProcessState::unreachable : probe->state;
@@ -149,11 +146,12 @@ NodeReplication replication_of(const NodeView& node, const SelfReport& report,
     replication.read_at = readings.machine.time_at(page->read_at);
   }
   if (report.silent) {
-    replication.reason = "the node does not respond";
+    replication.reason = words_of({FactCode::node_silent});
   } else if (page == nullptr) {
-    replication.reason = replication.read_at ? "its metrics are too old" : "never read";
+    replication.reason =
+        words_of({replication.read_at ? FactCode::metrics_old : FactCode::never_read});
   } else if (replication.live_nodes == 0 || report.not_live()) {
-    replication.reason = "it reports itself not live, so its gauges are zero or out of date";
+    replication.reason = words_of({FactCode::gauges_not_live});
   } else {
     replication.valid = true;
     replication.reason.clear();
@@ -206,12 +204,12 @@ void fill_counts(NodeView& node, const Readings& readings, const std::vector<Wit
 NodeProbe probe_of(NodeId id, const Readings& readings, ObserverTime now) {
   if (!readings.probe) return {};
   NodeProbe probe;
-  probe.reason = kNotProbed;
+  probe.reason = words_of({FactCode::not_probed_yet});
   if (!readings.probe->part || !readings.probe->part->nodes.contains(id)) return probe;
   probe = readings.probe->part->nodes.at(id);
   if (!probe.read_at || readings.machine.time_at(now) - *probe.read_at > kProbeAgeMax) {
     probe.valid = false;
-    probe.reason = "its last probe is too old";
+    probe.reason = words_of({FactCode::last_probe_old});
   }
   return probe;
 }

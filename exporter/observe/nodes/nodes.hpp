@@ -50,7 +50,6 @@ struct Nodes {
   std::vector<NodeView> views;  ///< By id.
   NodeCounts counts;
   Connectivity connectivity;
-  std::optional<Fact> cuts;               ///< The cuts that have lasted.
   std::vector<Fact> remarks;              ///< What is odd about our own view of them.
   std::set<NodeId> named_by_descriptors;  ///< The leaving nodes that have replicas by those.
   NodeMemory kept;

@@ -78,10 +78,11 @@ class ProblemFinder {
     return symptom && node.explained.contains(*symptom) ? node.explained.at(*symptom) : Fit::no;
   }
 
-  /// Adds the nodes to the problem that differs from `like` in nothing else.
+  /// Adds the nodes to the problem that differs from `like` in nothing else, and is of no port.
   Problem& add(const Problem& like, const std::set<NodeId>& nodes) {
-    auto problem = std::ranges::find_if(problems_, [&](const Problem& one) {
-      return one.code == like.code && one.detail == like.detail &&
+    const auto own = problems_.begin() + std::ssize(basis_.closed_ports);
+    auto problem = std::find_if(own, problems_.end(), [&](const Problem& one) {
+      return one.code == like.code && one.taker == like.taker &&
              one.may_be_fault == like.may_be_fault && one.is_last_known == like.is_last_known;
     });
     if (problem == problems_.end()) problem = problems_.insert(problem, like);
@@ -177,8 +178,9 @@ class ProblemFinder {
       for (const auto& other : basis_.nodes) {
         if (why == ProblemCode::stopped && other.runs() && !node.address.empty() &&
             other.address == node.address)
-          problem.detail = words_of({FactCode::address_taken, {other.id}});
+          problem.taker = other.id;
       }
+      if (problem.taker) problem.detail = words_of({FactCode::address_taken, {*problem.taker}});
       add_unexplained(problem, {node.id}, fit);
       if (kind_of(why).is(ProblemKind::loss) && fit == Fit::no) lost_.insert(node.id);
       if (is_outage_ && node.is_dead() && lost_.contains(node.id) && lacking_.contains(node.id))
@@ -191,11 +193,15 @@ class ProblemFinder {
   void add_replaced(const NodeRecord& node, bool is_needed) {
     lost_.insert(node.id);
     const auto* taker = node.is_banned ? nullptr : taker_of_address(node, basis_);
-    Problem problem{is_needed ? ProblemCode::quorum_gone : ProblemCode::replaced};
-    if (taker != nullptr)
-      problem.detail = words_of(
-          {FactCode::store_exchanged, {taker->id}, 0, 0, {{FactCode::nodes_named, {node.id}}}});
-    if (is_needed || taker != nullptr) add(problem, {node.id});
+    const auto code = is_needed ? ProblemCode::quorum_gone : ProblemCode::replaced;
+    if (taker != nullptr) {
+      const Fact fact{
+          FactCode::store_exchanged, {taker->id}, 0, 0, {{FactCode::nodes_named, {node.id}}}};
+      problems_.push_back(
+          {.code = code, .nodes = {node.id}, .detail = words_of(fact), .taker = taker->id});
+    } else if (is_needed) {
+      add({code}, {node.id});
+    }
   }
 
   void add_running(const NodeRecord& node) {
@@ -344,9 +350,8 @@ bool add_dead_members(std::vector<Problem>& problems, const ImpactBasis& basis) 
   if (basis.underreplicated > 0 && members >= kVotersLeast && members < kVotersOfSystemRanges &&
       members + std::ssize(dead) >= kVotersOfSystemRanges)
     blocked.push_back({FactCode::fifth_voter_blocked});
-  if (!upgrade_warning(basis).empty() ||
-      !how_to_finalize(basis.upgrade, versions_of(basis)).empty())
-    blocked.push_back({FactCode::upgrade_blocked});
+  const auto upgrade = open_upgrade(basis.upgrade, versions_of(basis));
+  if (upgrade.may_finalize || upgrade.is_held()) blocked.push_back({FactCode::upgrade_blocked});
   if (!blocked.empty())
     problems.push_back({ProblemCode::dead_member, dead, words_of(blocked, ", and ")});
   return true;
@@ -408,13 +413,12 @@ std::vector<Problem> find_problems(const ImpactBasis& basis) {
       is_calm && (state == VerdictState::available || state == VerdictState::degraded) &&
       add_dead_members(problems, basis);
   if (is_calm && state == VerdictState::available) {
-    const auto warning = upgrade_warning(basis);
-    auto statements = how_to_finalize(basis.upgrade, versions_of(basis));
+    const auto upgrade = open_upgrade(basis.upgrade, versions_of(basis));
     if (auto older = older_nodes(basis); !older.empty()) {
-      problems.push_back(
-          {ProblemCode::versions_differ, std::move(older), warning.empty() ? "" : warning + "."});
-    } else if (!statements.empty() && !has_dead_member) {
-      problems.push_back({ProblemCode::upgrade_open, {}, std::move(statements)});
+      problems.push_back({ProblemCode::versions_differ, std::move(older),
+                          upgrade.may_finalize ? upgrade_warning(basis) + "." : ""});
+    } else if (upgrade.is_held() && !has_dead_member) {
+      problems.push_back({ProblemCode::upgrade_open, {}, how_to_finalize(upgrade)});
     }
     if (basis.localities) problems.push_back(*basis.localities);
   }

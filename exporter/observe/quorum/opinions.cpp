@@ -6,8 +6,8 @@
 namespace faultline::observe {
 namespace {
 
-Opinion invalid(std::string reason, std::optional<WallTime> read_at) {
-  return {false, {}, std::move(reason), read_at};
+Opinion invalid(const Fact& reason, std::optional<WallTime> read_at) {
+  return {false, {}, words_of(reason), read_at};
 }
 
 Opinion computed_opinion(const QuorumView& quorum, const Readings& readings) {
@@ -20,9 +20,8 @@ Opinion computed_opinion(const QuorumView& quorum, const Readings& readings) {
     why = {.code = FactCode::rereading_fails,
            .parts = {why},
            .quote = readings.placement->health.error};
-  if (!quorum.ranges) return invalid(words_of(why), read_at);
-  if (!quorum.result.is_decided())
-    return invalid("quorum depends on nodes that are not proven to be up or down", read_at);
+  if (!quorum.ranges) return invalid(why, read_at);
+  if (!quorum.result.is_decided()) return invalid({FactCode::quorum_undecided}, read_at);
   return {true, quorum.ranges->better.without_quorum, "", read_at};
 }
 
@@ -75,12 +74,11 @@ void add_gauges(Opinions& opinions, const QuorumView& quorum, const Nodes& nodes
   opinions.native = [&] -> Opinion {
     const auto claimed = opinions.claimed;
     if (opinions.claim == GaugeClaim::believed) return {true, claimed, "", read_at};
-    if (claimed > computed)
-      return invalid("the nodes report more than the range descriptors explain", read_at);
-    if (claimed == 0 && missing) return invalid(words_of(*missing), read_at);
-    if (claimed == 0 && !counts_ranges) return invalid("no node reports any ranges", read_at);
+    if (claimed > computed) return invalid({FactCode::gauges_too_high}, read_at);
+    if (claimed == 0 && missing) return invalid(*missing, read_at);
+    if (claimed == 0 && !counts_ranges) return invalid({FactCode::no_range_counted}, read_at);
     if (claimed < computed || (claimed == 0 && !quorum.result.is_available()))
-      return invalid("gauges are up to 10 s old, and miss ranges without a live replica", read_at);
+      return invalid({FactCode::gauges_too_low}, read_at);
     return {true, claimed, "", read_at};
   }();
 }
@@ -88,7 +86,7 @@ void add_gauges(Opinions& opinions, const QuorumView& quorum, const Nodes& nodes
 }  // namespace
 
 Opinion probe_opinion(const Readings& readings, const Opinion& computed, ObserverTime now) {
-  if (!readings.probe) return invalid("the probe is off", {});
+  if (!readings.probe) return invalid({FactCode::probe_off}, {});
   const sources::ProbePart none{};
   const auto& part = readings.probe->part ? *readings.probe->part : none;
   const auto wall = readings.machine.time_at(now);
@@ -104,19 +102,18 @@ Opinion probe_opinion(const Readings& readings, const Opinion& computed, Observe
                      std::ranges::any_of(part.nodes | std::views::values, writes);
   for (const auto& [id, probe] : part.nodes | std::views::reverse) {
     if (!probe.hindrance.empty() && (failing_for || !works))
-      return invalid(words_of({.code = FactCode::probe_hindered, .quote = probe.hindrance}),
-                     worked_at);
+      return invalid({.code = FactCode::probe_hindered, .quote = probe.hindrance}, worked_at);
   }
   if (failing_for >= kHold) return {true, 1, "", worked_at};  // At least, and only suspected.
-  if (failing_for) return invalid("some writes have just begun to fail", worked_at);
+  if (failing_for) return invalid({FactCode::writes_begin_to_fail}, worked_at);
   if (!works) {
     // Nodes that cannot be reached from here may serve others.
     const auto& error = readings.probe->health.error;
-    return invalid(error.empty() ? "the probe has not written recently" : error, worked_at);
+    return error.empty() ? invalid({FactCode::probe_idle}, worked_at)
+                         : Opinion{false, {}, error, worked_at};
   }
   if (computed.valid && computed.ranges_unavailable == 0) return {true, 0, "", worked_at};
-  return invalid("the ranges of the test table respond, which says nothing about other ranges",
-                 worked_at);
+  return invalid({FactCode::probe_too_narrow}, worked_at);
 }
 
 Opinions gather_opinions(const QuorumView& quorum, const Nodes& nodes, const Readings& readings,
@@ -126,7 +123,7 @@ Opinions gather_opinions(const QuorumView& quorum, const Nodes& nodes, const Rea
   // After the return of quorum, the probe needs some time to write to each of its ranges again.
   if (opinions.probe.ranges_unavailable > opinions.computed.ranges_unavailable.value_or(0) &&
       opinions.computed.valid && now - quorum.kept.outage_at < kHold)
-    opinions.probe = invalid("some writes have failed until just now", opinions.probe.read_at);
+    opinions.probe = invalid({FactCode::writes_just_failed}, opinions.probe.read_at);
   add_gauges(opinions, quorum, nodes, readings.machine, now);
   return opinions;
 }

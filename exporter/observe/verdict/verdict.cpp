@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "common/cluster/membership.hpp"
+#include "exporter/observe/nodes/connectivity.hpp"
 
 namespace faultline::observe {
 namespace {
@@ -129,8 +130,8 @@ Trouble find_trouble(const Findings& in, bool has_cuts) {
   Trouble trouble;
   for (const auto& problem : in.closed_ports | std::views::filter(is_about_certificate))
     trouble.cuts.push_back({.code = quoted, .quote = problem.detail});
-  if (in.nodes.cuts) {
-    trouble.cuts.push_back(*in.nodes.cuts);
+  if (const auto& lasting = in.nodes.connectivity.lasting; !lasting.empty()) {
+    trouble.cuts.push_back(fact_of_cuts(lasting));
   } else if (has_cuts && !ends.empty()) {
     trouble.cuts.push_back({connections_fail, ends});
   } else if (!unseen.empty()) {
@@ -178,11 +179,11 @@ Fact find_margin(const Findings& in, const Verdict& verdict, const std::vector<N
 }
 
 /// Returns what a cluster without redundancy lacks, if no wait can give it all its replicas.
-std::string lack_of(std::int64_t nodes, std::optional<std::int64_t> underreplicated) {
-  if (underreplicated == 0) return nodes > 1 ? "a zone configuration with more replicas" : "";
+FactCode lack_of(std::int64_t nodes, std::optional<std::int64_t> underreplicated) {
+  if (underreplicated == 0) return nodes > 1 ? FactCode::lacks_replicas : FactCode::no_part;
   // A range wants at least three replicas, on different nodes.
-  if (!underreplicated || nodes > 2) return "";
-  return nodes == 2 ? "a third node" : "two more nodes";
+  if (!underreplicated || nodes > 2) return FactCode::no_part;
+  return nodes == 2 ? FactCode::lacks_one_node : FactCode::lacks_two_nodes;
 }
 
 /// Data is available. Finds what is missing all the same, and adds the margin to `verdict`.
@@ -206,7 +207,7 @@ Finding find_health(const Findings& in, const Trouble& trouble, Verdict& verdict
   const bool has_trouble =
       !trouble.cuts.empty() || !trouble.others.empty() || !quorum.missing_stores.empty();
   if (are_all_up && !has_trouble && (lead == no_redundancy || lead == single_node))
-    verdict.lacks = lack_of(in.nodes.counts.expected, quorum.underreplicated);
+    verdict.lacks = words_of({lack_of(in.nodes.counts.expected, quorum.underreplicated)});
   if (are_all_up && !has_trouble && quorum.underreplicated <= 0 &&
       (lead == margin || lead == all_up || lead == single_node))
     finding.state = VerdictState::available;
