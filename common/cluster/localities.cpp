@@ -57,8 +57,7 @@ std::optional<Problem> problem_of_localities(const std::vector<NodeView>& nodes)
 
 std::vector<NodeId> nodes_perhaps_in(const std::vector<NodeView>& nodes,
                                      const std::vector<std::string>& tiers) {
-  std::vector<NodeId> found;
-  for (const auto& node : nodes) {
+  return ids_where(nodes, [&](const NodeView& node) {
     const auto may_be_beside = [&](const NodeView& chosen) {
       const auto tells_apart = [&](const std::string& tier) {
         const auto own = value_of_tier(node.locality, tier_keys(tier));
@@ -69,11 +68,9 @@ std::vector<NodeId> nodes_perhaps_in(const std::vector<NodeView>& nodes,
              tier_keys(chosen.locality) != tier_keys(node.locality) &&
              std::ranges::none_of(tiers, tells_apart);
     };
-    if (is_described_member(node) && !has_tiers(node.locality, tiers) &&
-        std::ranges::any_of(nodes, may_be_beside))
-      found.push_back(node.id);
-  }
-  return found;
+    return is_described_member(node) && !has_tiers(node.locality, tiers) &&
+           std::ranges::any_of(nodes, may_be_beside);
+  });
 }
 
 }  // namespace faultline

@@ -73,7 +73,8 @@ class Aftermath {
   /// Counts the ranges without quorum. A question that waits needs the same count many times.
   [[nodiscard]] std::int64_t ranges_lost(const ImpactBasis& basis) const {
     return basis.caches->ranges_lost.get(basis.placement, basis.stores, {after_, sides_}, [&] {
-      return ranges_where(basis, [&](auto& group) { return !keeps_quorum(group); });
+      return sum_of(each_of(groups_),
+                    [&](const auto& one) { return keeps_quorum(one) ? 0 : one.ranges; });
     });
   }
 
@@ -165,8 +166,9 @@ void list_losses(Impact& answer, const ImpactBasis& basis, const Aftermath& afte
 /// Counts the leases of the nodes that are up now and do not serve after the fault. Returns nothing
 /// if the count of one of these nodes is not known, or a node that sees no quorum may hold a lease.
 std::optional<std::int64_t> leases_of_lost(const ImpactBasis& basis, const Aftermath& after) {
-  const auto may_move = [&](auto& group) { return !after.any_keeps(group); };
-  if (after.is_partial() && ranges_where(basis, may_move) > 0) return std::nullopt;
+  const auto may_move = [&](const auto& group) { return !after.any_keeps(group); };
+  if (after.is_partial() && std::ranges::any_of(each_of(basis.placement->groups), may_move))
+    return std::nullopt;
   std::int64_t sum = 0;
   for (const auto& node : basis.nodes) {
     if (!node.may_be_up() || after.left().contains(node.id)) continue;

@@ -59,13 +59,6 @@ inline constexpr std::size_t kImpactRangesMax = 200;
   return std::views::iota(0UZ, groups.size()) |
          std::views::transform([&groups](std::size_t i) { return groups[i]; });
 }
-/// Counts the ranges whose groups match. `basis` must have range descriptors.
-[[nodiscard]] std::int64_t ranges_where(const ImpactBasis& basis, const auto& matches) {
-  std::int64_t sum = 0;
-  for (const auto group : each_of(basis.placement->groups))
-    sum += matches(group) ? group.ranges : 0;
-  return sum;
-}
 
 /// Returns a test for ranges that have no quorum after the fault, if only `up` are up before it.
 using GroupTest = std::function<bool(const sources::VoterGroup&)>;

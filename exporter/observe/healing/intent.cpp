@@ -17,9 +17,7 @@ using sources::ZoneConfig;
 
 /// Inherited constraints can ask for more replicas than a table has, and are then never met.
 std::int64_t constrained_replicas(const ZoneConfig& config) {
-  std::int64_t sum = 0;
-  for (const auto& one : config.constraints) sum += one.of_voters ? 0 : one.replicas;
-  return sum;
+  return sum_of(config.constraints, [](auto& one) { return one.of_voters ? 0 : one.replicas; });
 }
 
 class ZoneComparison {
@@ -85,15 +83,11 @@ class ZoneComparison {
     if (is_short || config.replicas == 0 || !zones.subzones.empty()) return;
     auto fewest = config.replicas;
     bool meets_constraints = true;
-    const auto add_group = [&](std::size_t index) {
+    for (const auto index : table.groups()) {
       const auto group = placement_.groups[index];
-      if (group.moving) return;
+      if (group.moving) continue;
       fewest = std::min(fewest, std::ssize(group.voters) + std::ssize(group.others));
       meets_constraints = meets_constraints && rules_.meets_constraints(group, config);
-    };
-    if (table.shared != nullptr) add_group(table.shared->group);
-    if (table.own != nullptr) {
-      for (const auto& share : table.own->shares) add_group(share.group);
     }
     // A cluster moves only towards its configuration, so a step back shows that ours is outdated.
     if (std::pair{fewest, meets_constraints} < best_[table.id]) return;
