@@ -191,7 +191,7 @@ std::string finalization_warning(const ClusterSnapshot& state, std::string_view 
   for (const auto& node : state.nodes) {
     if (node.liveness.state != Liveness::decommissioned) versions.push_back(node.version);
   }
-  return finalization_warning(state.cluster.upgrade, versions, expected_version);
+  return finalization_warning(open_upgrade(state.cluster.upgrade, versions, expected_version));
 }
 
 }  // namespace faultline::cli

@@ -48,10 +48,7 @@ OpenUpgrade open_upgrade(const UpgradeSettings& settings, const std::vector<std:
           .awaits_version = is_manual && is_behind(settings.active_version)};
 }
 
-std::string finalization_warning(const UpgradeSettings& settings,
-                                 const std::vector<std::string>& versions,
-                                 std::string_view expected, std::string_view before) {
-  const auto upgrade = open_upgrade(settings, versions, expected);
+std::string finalization_warning(const OpenUpgrade& upgrade, std::string_view before) {
   if (!upgrade.may_finalize) return {};
   const auto from = name_of(upgrade.active);
   // The documentation prefers the first setting, which came with v23.2.

@@ -31,14 +31,10 @@ struct OpenUpgrade {
                                        const std::vector<std::string>& versions,
                                        std::string_view expected = {});
 
-inline constexpr std::string_view kLastRestart = "the last node restarts";
-
 /// Returns a warning, without a full stop, if an upgrade may finalize itself, or else "".
 /// `before` is the last moment to prevent that.
-[[nodiscard]] std::string finalization_warning(const UpgradeSettings& settings,
-                                               const std::vector<std::string>& versions,
-                                               std::string_view expected = {},
-                                               std::string_view before = kLastRestart);
+[[nodiscard]] std::string finalization_warning(const OpenUpgrade& upgrade,
+                                               std::string_view before = "the last node restarts");
 
 /// Returns the statements that finalize an upgrade, or "" if no setting holds one back.
 [[nodiscard]] std::string how_to_finalize(const OpenUpgrade& upgrade);

@@ -281,9 +281,9 @@ void add_consequences(Decommission& found, const ImpactBasis& basis, const Moves
   for (const auto& reduced : {moves.users, moves.system}) {
     if (reduced.count > 0) add_words(found.note, "; ", reduced);
   }
-  if (std::ranges::includes(found.nodes, observe::older_nodes(basis)))
-    add_words(found.note, ". ",
-              {.code = quoted, .quote = observe::upgrade_warning(basis, "you decommission")});
+  if (!std::ranges::includes(found.nodes, observe::older_nodes(basis))) return;
+  const auto warning = finalization_warning(observe::upgrade_in(basis), "you decommission");
+  add_words(found.note, ". ", {.code = quoted, .quote = warning});
 }
 
 }  // namespace

@@ -233,7 +233,7 @@ Impact with_answer(Impact impact, const Checklist& list, const ImpactBasis& basi
     impact.reasons = {{ReasonCode::quorum_kept, words_of(safe), impact.nodes, safe.count}};
     const auto older = observe::older_nodes(basis);
     if (!older.empty() && std::ranges::includes(impact.nodes, older))
-      impact.note = observe::upgrade_warning(basis);
+      impact.note = finalization_warning(observe::upgrade_in(basis));
     if (impact.can_lose_nodes_after == 0)
       add_words(impact.note, ". ", {no_spare_left, impact.nodes});
     for (const auto& one : list.assumed) add_words(impact.note, ". ", one);

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 
 #include "common/base/text.hpp"
 #include "common/cluster/membership.hpp"
@@ -38,21 +39,21 @@ void add_certificates(std::vector<Problem>& problems, const ProcessPart& process
       nodes.empty() || std::ranges::any_of(nodes, [](const auto& node) {
         return node.up != false && node.process.state != ProcessState::reachable;
       });
-  std::map<std::string, Probes> by_flaw;
+  std::map<std::tuple<ProblemCode, std::string, std::string>, Probes> by_flaw;
   for (const auto& probe : processes.probes) {
     const auto node = std::ranges::find(nodes, probe.id.value_or(NodeId{}), &NodeView::id);
     const bool counts = node == nodes.end()
                             ? may_hide_nodes
                             : is_member(*node) && node->liveness.state != Liveness::dead;
-    if (probe.certificate && counts)
-      by_flaw[probe.certificate->subject + probe.certificate->predicate].push_back(&probe);
+    if (const auto& flaw = probe.certificate; flaw && counts)
+      by_flaw[{flaw->code, flaw->subject, flaw->predicate}].push_back(&probe);
   }
-  for (const auto& [words, probes] : by_flaw) {
-    const auto& flaw = *probes.front()->certificate;
-    add_closed(problems, flaw.code, probes,
+  for (const auto& [flaw, probes] : by_flaw) {
+    const auto& [code, subject, predicate] = flaw;
+    add_closed(problems, code, probes,
                {.code = FactCode::certificate_flawed,
-                .parts = {{.code = FactCode::quoted, .quote = flaw.predicate}},
-                .quote = flaw.subject});
+                .parts = {{.code = FactCode::quoted, .quote = predicate}},
+                .quote = subject});
   }
 }
 

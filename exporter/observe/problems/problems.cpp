@@ -78,7 +78,7 @@ class ProblemFinder {
     return symptom && node.explained.contains(*symptom) ? node.explained.at(*symptom) : Fit::no;
   }
 
-  /// Adds the nodes to the problem that differs from `like` in nothing else, and is of no port.
+  /// Adds the nodes to the problem that differs from `like` in nothing else, closed ports apart.
   Problem& add(const Problem& like, const std::set<NodeId>& nodes) {
     const auto own = problems_.begin() + std::ssize(basis_.closed_ports);
     auto problem = std::find_if(own, problems_.end(), [&](const Problem& one) {
@@ -329,11 +329,6 @@ class ProblemFinder {
   std::vector<Problem> problems_;
 };
 
-std::vector<std::string> versions_of(const ImpactBasis& basis) {
-  return {std::from_range, basis.nodes | std::views::filter(&NodeRecord::is_member) |
-                               std::views::transform(&NodeRecord::version)};
-}
-
 /// A dead node counts for CockroachDB until it is decommissioned, also when it is empty. Adds such
 /// nodes if they keep the cluster from something. Returns whether there are any.
 bool add_dead_members(std::vector<Problem>& problems, const ImpactBasis& basis) {
@@ -350,7 +345,7 @@ bool add_dead_members(std::vector<Problem>& problems, const ImpactBasis& basis) 
   if (basis.underreplicated > 0 && members >= kVotersLeast && members < kVotersOfSystemRanges &&
       members + std::ssize(dead) >= kVotersOfSystemRanges)
     blocked.push_back({FactCode::fifth_voter_blocked});
-  const auto upgrade = open_upgrade(basis.upgrade, versions_of(basis));
+  const auto upgrade = upgrade_in(basis);
   if (upgrade.may_finalize || upgrade.is_held()) blocked.push_back({FactCode::upgrade_blocked});
   if (!blocked.empty())
     problems.push_back({ProblemCode::dead_member, dead, words_of(blocked, ", and ")});
@@ -401,8 +396,11 @@ std::vector<NodeId> older_nodes(const ImpactBasis& basis) {
   return ids_where(versions, [&](const auto& version) { return version < newest; });
 }
 
-std::string upgrade_warning(const ImpactBasis& basis, std::string_view before) {
-  return finalization_warning(basis.upgrade, versions_of(basis), {}, before);
+OpenUpgrade upgrade_in(const ImpactBasis& basis) {
+  const std::vector versions(std::from_range, basis.nodes |
+                                                  std::views::filter(&NodeRecord::is_member) |
+                                                  std::views::transform(&NodeRecord::version));
+  return open_upgrade(basis.upgrade, versions);
 }
 
 std::vector<Problem> find_problems(const ImpactBasis& basis) {
@@ -413,10 +411,10 @@ std::vector<Problem> find_problems(const ImpactBasis& basis) {
       is_calm && (state == VerdictState::available || state == VerdictState::degraded) &&
       add_dead_members(problems, basis);
   if (is_calm && state == VerdictState::available) {
-    const auto upgrade = open_upgrade(basis.upgrade, versions_of(basis));
+    const auto upgrade = upgrade_in(basis);
     if (auto older = older_nodes(basis); !older.empty()) {
       problems.push_back({ProblemCode::versions_differ, std::move(older),
-                          upgrade.may_finalize ? upgrade_warning(basis) + "." : ""});
+                          upgrade.may_finalize ? finalization_warning(upgrade) + "." : ""});
     } else if (upgrade.is_held() && !has_dead_member) {
       problems.push_back({ProblemCode::upgrade_open, {}, how_to_finalize(upgrade)});
     }

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <string>
-#include <string_view>
 #include <vector>
 
 #include "common/cluster/problem_kinds.hpp"
@@ -23,9 +21,8 @@ void note_symptoms(ImpactBasis& basis, const ClusterSnapshot& snapshot);
 /// Returns the members that run an older version than another one. Pure.
 [[nodiscard]] std::vector<NodeId> older_nodes(const ImpactBasis& basis);
 
-/// Returns the warning that an open upgrade may finalize itself, or an empty string. Pure.
-[[nodiscard]] std::string upgrade_warning(const ImpactBasis& basis,
-                                          std::string_view before = kLastRestart);
+/// Says what becomes of an upgrade of the members. Pure.
+[[nodiscard]] OpenUpgrade upgrade_in(const ImpactBasis& basis);
 
 /// Returns what is wrong with the nodes, or left to do, the most urgent first. This is the
 /// observer's last stage. It proposes no restart: exporter/safety/proofs.hpp adds such steps.

@@ -113,7 +113,7 @@ Opinion probe_opinion(const Readings& readings, const Opinion& computed, Observe
                          : Opinion{false, {}, error, worked_at};
   }
   if (computed.valid && computed.ranges_unavailable == 0) return {true, 0, "", worked_at};
-  return invalid({FactCode::probe_too_narrow}, worked_at);
+  return invalid({FactCode::probe_narrow}, worked_at);
 }
 
 Opinions gather_opinions(const QuorumView& quorum, const Nodes& nodes, const Readings& readings,
