@@ -38,10 +38,9 @@ std::vector<SourceHealth> sources_of(const Readings& readings, ObserverTime now)
 void drop_unless_sum(std::vector<NodeView>& nodes,
                      std::optional<std::int64_t> NodeReplication::*gauge,
                      const std::optional<std::int64_t>& total) {
-  std::int64_t sum = 0;
-  for (const auto& node : nodes) {
-    if (node.replication.valid) sum += (node.replication.*gauge).value_or(0);
-  }
+  const auto sum = sum_of(nodes, [&](const NodeView& node) {
+    return node.replication.valid ? (node.replication.*gauge).value_or(0) : 0;
+  });
   if (!total || *total == sum) return;
   for (auto& node : nodes) (node.replication.*gauge).reset();
 }

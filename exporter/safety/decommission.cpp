@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "common/cluster/upgrade.hpp"
 #include "common/report/subjects.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/problems/problems.hpp"

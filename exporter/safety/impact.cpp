@@ -8,6 +8,7 @@
 
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
+#include "common/cluster/upgrade.hpp"
 #include "common/report/bounds.hpp"
 #include "common/report/impact_sentence.hpp"
 #include "exporter/observe/problems/problems.hpp"

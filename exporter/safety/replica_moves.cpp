@@ -26,12 +26,11 @@ ReplicaMoves::ReplicaMoves(const ImpactBasis& basis, const ImpactQuestion& quest
       shedding_.empty() && (question.ignores_chaosd || question.fault == ImpactFault::partition);
   shedding_.merge(basis.absent_for(ReasonCode::draining));
   std::map<NodeId, std::int64_t> voters;
-  std::int64_t total = 0;
   for (const auto& store : basis.placement->groups.stores()) {
     const auto node = observe::node_of(store.id, basis.stores);
     if (node && store.voters > 0) voters[*node] += store.voters;
-    total += store.voters;
   }
+  const auto total = sum_of(basis.placement->groups.stores(), &sources::StoreReplicas::voters);
   for (const auto& [node, count] : voters) {
     with_voters_.insert(node);
     if (2 * count * std::ssize(voters) >= total) well_filled_.insert(node);
@@ -124,12 +123,11 @@ std::int64_t ReplicaMoves::least_to_spare(const observe::Attendance& others, con
   std::vector<std::vector<std::size_t>> shared;
   for (const auto& one : seating_.nodes()) {
     if (place.empty()) break;  // Only `stays_spread` reads them.
-    shared.emplace_back(std::from_range, seating_.nodes() | std::views::transform([&](auto& other) {
-                                           const bool are_two = one && other && one != other;
-                                           return are_two ? shared_tiers(localities_[*one],
-                                                                         localities_[*other])
-                                                          : kSameNode;
-                                         }));
+    const auto shared_with = [&](auto& other) {
+      const bool are_two = one && other && one != other;
+      return are_two ? shared_tiers(localities_[*one], localities_[*other]) : kSameNode;
+    };
+    shared.emplace_back(std::from_range, seating_.nodes() | std::views::transform(shared_with));
   }
   std::map<std::size_t, std::size_t> gathered;  // By the number of voters.
   const auto stays_spread = [&](std::span<const sources::Slot> voters, std::int64_t spare) {

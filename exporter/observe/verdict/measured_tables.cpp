@@ -145,11 +145,10 @@ std::string why_unchecked(const poll::Reading<sources::TablesPart>& reading) {
   const auto& [choice, results] = *reading.part;
   Fact mute{FactCode::never_responded};
   Fact refused{FactCode::checks_refused};
-  KeySet mute_keys;
-  KeySet refused_keys;
+  const auto mute_keys =
+      keys_where(results, [](auto& one) { return !one.answered_at && !one.error.empty(); });
+  const auto refused_keys = keys_where(results, [](auto& one) { return !one.refusal.empty(); });
   for (std::size_t i = 0; i < results.size(); ++i) {
-    mute_keys[i] = !results[i].answered_at && !results[i].error.empty();
-    refused_keys[i] = !results[i].refusal.empty();
     if (mute_keys[i]) mute.quote = results[i].error;
     if (refused_keys[i]) refused.quote = results[i].refusal;
   }
