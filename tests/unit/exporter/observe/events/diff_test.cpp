@@ -94,6 +94,29 @@ TEST(Diff, AChangeWhileNothingWasKnownIsToldAfterwards) {
   EXPECT_TRUE(diff(&after, after, known).empty());
 }
 
+TEST(Diff, CutsAreToldByTheirLinksAndOnlyIfThereIsNews) {
+  const auto cut_from_n1 = [](std::int64_t first, std::int64_t last) {
+    ClusterSnapshot snapshot;
+    snapshot.connectivity.valid = true;
+    for (auto id = first; id <= last; ++id)
+      snapshot.connectivity.lasting.emplace_back(NodeId{1}, NodeId{id});
+    return snapshot;
+  };
+  const auto told = [](const ClusterSnapshot& before, const ClusterSnapshot& after) {
+    std::string text;
+    for (const auto& event : test::events_between(&before, after)) text += event.sentence;
+    return text;
+  };
+  auto whole = cut_from_n1(2, 1);
+  EXPECT_EQ(told(whole, cut_from_n1(2, 3)), "n1 cannot reach n2 and n3");
+  EXPECT_EQ(told(cut_from_n1(2, 3), cut_from_n1(3, 4)), "n1 cannot reach n3 and n4");
+  EXPECT_EQ(told(cut_from_n1(2, 10), cut_from_n1(2, 11)), "n1 cannot reach 10 nodes");
+  EXPECT_EQ(told(cut_from_n1(2, 11), cut_from_n1(3, 12)), "") << "it would be the same line";
+  EXPECT_EQ(told(cut_from_n1(2, 3), whole), "All nodes can reach each other again");
+  whole.connectivity.valid = false;
+  EXPECT_EQ(told(cut_from_n1(2, 3), whole), "") << "unknown is not mended";
+}
+
 TEST(Diff, AFaultIsToldWithItsTargetAndItsNode) {
   const auto before = healthy();
   auto after = before;

@@ -1,9 +1,11 @@
 #include "exporter/observe/quorum/quorum.hpp"
 
+#include <memory>
 #include <set>
 
 #include <gtest/gtest.h>
 
+#include "exporter/observe/quorum/placement_cache.hpp"
 #include "tests/unit/exporter/sources/placed.hpp"
 
 namespace faultline::observe {
@@ -85,6 +87,26 @@ TEST(QuorumCount, AStoreThatIsGoneIsNoVoterAndNoRiddle) {
 
 TEST(QuorumCount, AnUnknownStoreIsSaidSo) {
   EXPECT_FALSE(count(placement({{stores({99}), 1}}), {1}).stores_known);
+}
+
+TEST(PlacementCache, CountsAgainOnlyForAnotherKeyOtherStoresOrNewDescriptors) {
+  PlacementCache<int, int, 2> cache;
+  auto placement = std::make_shared<const sources::PlacementPart>();
+  StoreOwners stores{{StoreId{1}, NodeId{1}}};
+  int passes = 0;
+  const auto get = [&](int key) {
+    return cache.get(placement, stores, key, [&] { return ++passes; });
+  };
+  EXPECT_EQ(get(1), 1);
+  EXPECT_EQ(get(2), 2);
+  EXPECT_EQ(get(1), 1);
+  EXPECT_EQ(get(3), 3);
+  EXPECT_EQ(get(1), 4) << "it keeps only two";
+  stores[StoreId{1}].reset();
+  EXPECT_EQ(get(1), 5);
+  placement = std::make_shared<const sources::PlacementPart>();
+  EXPECT_EQ(get(2), 6);
+  EXPECT_EQ(get(1), 7) << "the new descriptors have outdated every key";
 }
 
 }  // namespace
