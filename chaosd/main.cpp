@@ -3,11 +3,10 @@
 #include <csignal>
 #include <cstdio>
 #include <deque>
+#include <format>
 #include <functional>
 #include <random>
 #include <thread>
-
-#include <spdlog/fmt/fmt.h>
 
 #include "chaosd/config.hpp"
 #include "chaosd/experiments/experiment_runner.hpp"
@@ -61,7 +60,7 @@ class Signals {
 
 /// Unlike that of any other run: it is in every fault's id and marks the feed's epoch.
 std::string name_of_this_run(const Now& now) {
-  return fmt::format("{:08x}{:04x}", to_ms(now.wall) / 1000, std::random_device{}() & 0xFFFFU);
+  return std::format("{:08x}{:04x}", to_ms(now.wall) / 1000, std::random_device{}() & 0xFFFFU);
 }
 
 /// Connections take a quarter of the open files at most, two each: to revert a fault files must be
@@ -74,7 +73,7 @@ std::size_t connections_max() {
 /// undoes what is open in the journal.
 void heal_before_exit(ChaosService& service, const WatchdogLink& watchdog, const Signals& signals,
                       const Logger& log) {
-  log->info("shutting down, all faults are reverted first");
+  log.info("shutting down, all faults are reverted first");
   service.close();
   service.heal("chaosd is shutting down");
   const auto until = std::chrono::steady_clock::now() + kHealOnExit;
@@ -83,7 +82,8 @@ void heal_before_exit(ChaosService& service, const WatchdogLink& watchdog, const
     if (signals.came_within(50ms)) break;
   }
   const auto left = service.faults(true).size();
-  if (left > 0) log->error("exiting with active faults, the watchdog reverts them count={}", left);
+  if (left > 0)
+    log.error("exiting with active faults, the watchdog reverts them", {{"count", left}});
 }
 
 /// Prints the error with the name of its flag.
@@ -97,15 +97,17 @@ int complain(const Error& error, std::string flag = {}) {
 
 void log_listening(const ChaosdConfig& config, std::uint16_t port, const std::string& run,
                    const Logger& log) {
-  log->info("listening address={} port={} runtime={} run={}", config.listen_address, port,
-            to_string(config.runtime), run);
+  log.info("listening", {{"address", config.listen_address},
+                         {"port", port},
+                         {"runtime", to_string(config.runtime)},
+                         {"run", run}});
 }
 
 /// The lever was engaged in an earlier run, which may not have undone everything.
 void heal_if_engaged(const Lever& lever, ChaosService& service, const Logger& log) {
   const LeverState state = lever.state();
   if (!state.engaged) return;
-  log->warn("the emergency stop is engaged, no new faults are accepted reason={}", state.reason);
+  log.warn("the emergency stop is engaged, no new faults are accepted", {{"reason", state.reason}});
   service.heal("the emergency stop is engaged");
 }
 

@@ -136,7 +136,7 @@ void Watchdog::revert(const std::vector<FaultRecord>& due) {
   if (!has_chaosd) {
     auto taken = Journal::open(config_.state_dir, Ledger::kEndedKept);
     if (!taken && taken.error().code == ErrorCode::conflict)
-      return log_->debug("cannot take over the journal error={}", taken.error().message);
+      return log_.debug("cannot take over the journal", {{"error", taken.error().message}});
     if (taken) opened = std::move(taken).value();
   }
   auto& records = opened.contents.records;
@@ -144,9 +144,10 @@ void Watchdog::revert(const std::vector<FaultRecord>& due) {
     const auto is_it = [&](const FaultRecord& other) { return other.view.id == one.view.id; };
     if (std::ranges::none_of(records, is_it)) records.push_back(one);
   }
-  const std::string reason = std::string{"reverted by the watchdog, because chaosd "} +
-                             (has_chaosd && !is_orphan_ ? "does not respond" : "had ended");
-  log_->warn("{} count={}", reason, due.size());
+  const char* const reason = has_chaosd && !is_orphan_
+                                 ? "reverted by the watchdog, because chaosd does not respond"
+                                 : "reverted by the watchdog, because chaosd had ended";
+  log_.warn(reason, {{"count", due.size()}});
   {
     EventFeed feed{"watchdog"};
     Ledger ledger{std::move(opened.journal), clock_, feed, log_};
@@ -264,7 +265,7 @@ void WatchdogLink::show_life() const {
 void WatchdogLink::keep_running() {
   show_life();
   if (!has_folder_ || (lifeline_ && !is_hung_up(lifeline_.get(), 0))) return;
-  if (lifeline_) log_->warn("the watchdog has ended, starting it again");
+  if (lifeline_) log_.warn("the watchdog has ended, starting it again");
   std::array<int, 2> ends{-1, -1};
   Spawned spawned{.error = ::pipe2(ends.data(), O_CLOEXEC) == 0 ? 0 : errno};
   lifeline_ = Descriptor{ends[0]};
@@ -277,7 +278,7 @@ void WatchdogLink::keep_running() {
                              .closes_other_files = true});
   }
   if (spawned.error != 0)
-    log_->error("cannot start the watchdog error={}", std::strerror(spawned.error));
+    log_.error("cannot start the watchdog", {{"error", std::strerror(spawned.error)}});
 }
 
 }  // namespace faultline::chaos

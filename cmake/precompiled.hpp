@@ -26,5 +26,5 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <spdlog/spdlog.h>
+#include <spdlog/logger.h>
 #include <nlohmann/json.hpp>

@@ -169,16 +169,17 @@ int main(int argc, char** argv) {
       stream::StreamServer::create(stream_options(config.web), clusters, render,
                                    make_logger("exporter.stream"), {recorder->get(), &reports});
   if (!server) return complain(server.error());
-  for (std::size_t i = 0; i < config.web.listen_addresses.size(); ++i) {
-    log->info("listening address={} port={} boot={} targets={}", config.web.listen_addresses[i],
-              (*server)->port(i), main_cluster.boot(), config.targets.size());
-  }
+  for (std::size_t i = 0; i < config.web.listen_addresses.size(); ++i)
+    log.info("listening", {{"address", config.web.listen_addresses[i]},
+                           {"port", (*server)->port(i)},
+                           {"boot", main_cluster.boot()},
+                           {"targets", config.targets.size()}});
 
   if (config.watch_main) main_cluster.start();
   targets.start();
   release_startup_pages();
   const int signal = await_end(signals, **server);
-  log->info("stopping signal={}", signal);
+  log.info("stopping", {{"signal", signal}});
   shutdown_limit.begin(log);
   targets.stop();
   main_cluster.stop();  // Before the server, which gets each publication.

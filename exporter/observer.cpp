@@ -45,7 +45,7 @@ Readings Observer::read_present_cluster() {
   auto readings = wiring_.read();
   const auto id = cluster_id_in(readings);
   if (!id.empty() && id != history_.memory.inventory.cluster.cluster_id.value_or(id)) {
-    log_->warn("another cluster has taken over cluster_id={}", id);
+    log_.warn("another cluster has taken over", {{"cluster_id", id}});
     history_ = History();
     new_cluster_at_ = clock_.now();
     last_event_at_ = clock_.steady();
@@ -166,8 +166,11 @@ void Observer::publish(ClusterSnapshot snapshot, std::vector<ClusterEvent> event
   roster_.set_out_of_reach(nodes_out_of_reach(snapshot));
   for (const auto& event : events) {
     judge_.hear(event);
-    log_->info("event id={} seq={} kind={} fault={} sentence={}", event.id, snapshot.seq,
-               to_string(event.kind), event.fault_id ? event.fault_id->value : "", event.sentence);
+    log_.info("event", {{"id", event.id},
+                        {"seq", snapshot.seq},
+                        {"kind", to_string(event.kind)},
+                        {"fault", event.fault_id ? event.fault_id->value : ""},
+                        {"sentence", event.sentence}});
   }
   auto shared = std::make_shared<const ClusterSnapshot>(std::move(snapshot));
   history_.memory.previous = shared;

@@ -20,12 +20,12 @@ void Targets::set(const TargetConfigs& configs) {
     next.emplace(name, ClusterPtr{new WatchedCluster{name, config, shared_, replaced},
                                   std::bind_front(&Targets::close, this)});
     if (is_started_) next.at(name)->start();
-    log_->info("target watched target={} boot={}", name, next.at(name)->boot());
+    log_.info("target watched", {{"target", name}, {"boot", next.at(name)->boot()}});
   }
   for (const auto& [name, cluster] : std::exchange(clusters_, next)) {
     if (const auto kept = next.find(name); kept != next.end() && kept->second == cluster) continue;
     cluster->stop();
-    log_->info("target no longer watched target={} boot={}", name, cluster->boot());
+    log_.info("target no longer watched", {{"target", name}, {"boot", cluster->boot()}});
   }
   auto pages = std::make_shared<const stream::Targets>(clusters_.begin(), clusters_.end());
   const std::lock_guard lock(mutex_);

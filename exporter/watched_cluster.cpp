@@ -1,5 +1,6 @@
 #include "exporter/watched_cluster.hpp"
 
+#include <format>
 #include <random>
 
 #include "exporter/collectors.hpp"
@@ -74,7 +75,7 @@ WatchedCluster::WatchedCluster(const std::string& name, ClusterConfig config, co
     : config_(std::move(config)),
       has_counter_(name.empty() && shared.collect.has_counter),
       clock_(shared.clock),
-      boot_(fmt::format("b-{:08x}", std::random_device{}())),
+      boot_(std::format("b-{:08x}", std::random_device{}())),
       roster_(config_.sql, config_.http),
       collectors_(new Collectors{config_, shared, roster_, news_, boot_, logs_of(name)}),
       reservations_(replaced != nullptr ? replaced->reservations_

@@ -3,6 +3,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <format>
 #include <fstream>
 #include <random>
 #include <string>
@@ -120,7 +121,7 @@ void announce(const host::StartOptions& options) {
   const std::string url =
       "postgresql://root@" + options.advertise_sql_address +
       "/defaultdb?sslmode=" + (options.certs_dir.empty() ? "disable" : "verify-full");
-  print_out(fmt::format(
+  print_out(std::format(
       "CockroachDB node starting (simulated by Faultline's crdbsim; do not store real data)\n"
       "build:               {}\nsql:                 {}\nwebui:               {}://{}\n",
       cluster::find_profile(options.profile)->version_text(), url,
@@ -128,7 +129,7 @@ void announce(const host::StartOptions& options) {
   for (std::size_t at = 0; at < options.stores.size(); ++at) {
     const std::string& path = options.stores[at].path;
     print_out(
-        fmt::format("store[{}]:            {}{}\n", at, path.empty() ? "type=mem" : "path=", path));
+        std::format("store[{}]:            {}{}\n", at, path.empty() ? "type=mem" : "path=", path));
   }
   if (options.wal_failover) {
     print_out(
@@ -239,7 +240,7 @@ int run_fleet(const std::vector<std::string>& arguments) {
     if (!made) return fail(made.error(), 1);
     nodes.push_back(std::move(*made));
   }
-  print_out(fmt::format(
+  print_out(std::format(
       "simulated fleet: {} of {} nodes alive, {} ranges, SQL from {}:{}, HTTP from {}:{}, {}\n",
       nodes.size(), options->nodes, options->ranges, options->host, options->sql_port,
       options->host, options->http_port, options->profile->version_text()));
@@ -266,7 +267,7 @@ int node_status(const std::string& host) {
   print_out(
       "id\taddress\tsql_address\tbuild\tstarted_at\tupdated_at\tlocality\tis_available\tis_live\n");
   for (const host::StatusRow& row : *rows) {
-    print_out(fmt::format("{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\n", row.id, row.address,
+    print_out(std::format("{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\t{}\n", row.id, row.address,
                           row.sql_address, row.build, row.started_at, row.updated_at, row.locality,
                           row.is_available, row.is_live));
   }
@@ -307,7 +308,7 @@ int run_command(int argc, char** argv) {
           "--ca-key=FILE\n");
       return 0;
     case host::Verb::version:
-      print_out(fmt::format("Build Tag:        {}\nBuild:            {}\nDistribution:     CCL\n",
+      print_out(std::format("Build Tag:        {}\nBuild:            {}\nDistribution:     CCL\n",
                             cluster::find_profile(options->start.profile)->tag_text(),
                             cluster::find_profile(options->start.profile)->version_text()));
       return 0;

@@ -39,9 +39,9 @@ void HostGate::leave(Entry entry, const Status& outcome) {
   sight_ = now;
   changed_.notify_all();
   if (now == Sight::answers) {
-    log_->info("Docker host responds host={}", host_);
+    log_.info("Docker host responds", {{"host", host_}});
   } else {
-    log_->warn("Docker host does not respond host={} error={}", host_, why_);
+    log_.warn("Docker host does not respond", {{"host", host_}, {"error", why_}});
   }
 }
 

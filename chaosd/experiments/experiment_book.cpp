@@ -5,7 +5,6 @@
 
 #include "chaosd/runtime/fault_point.hpp"
 #include "chaosd/store/drop_ended.hpp"
-#include "common/base/log_field.hpp"
 #include "common/metrics/registry.hpp"
 
 namespace faultline::chaos {
@@ -220,9 +219,10 @@ void ExperimentBook::wait(const std::stop_token& stop, milliseconds patience) {
 }
 
 void ExperimentBook::publish(const Experiment& experiment) {
-  log_->info("experiment experiment={}{} state={} reason={}", experiment.id,
-             log_field("name", experiment.spec.name), to_string(experiment.state),
-             experiment.reason);
+  log_.info("experiment", {{"experiment", experiment.id},
+                           {"name", cut_for_log(experiment.spec.name)},
+                           {"state", to_string(experiment.state)},
+                           {"reason", experiment.reason}});
   ChaosEvent event;
   event.at = clock_.now().wall;
   event.kind = ChaosEvent::Kind::experiment_state;

@@ -117,8 +117,8 @@ ExperimentRunner::Progress& ExperimentRunner::progress_of(const Experiment& expe
 void ExperimentRunner::keep(const Experiment& experiment) {
   const auto kept = book_.put(experiment);
   if (!kept) {
-    log_->warn("cannot record the state of an experiment experiment={} error={}", experiment.id,
-               kept.error().message);
+    log_.warn("cannot record the state of an experiment",
+              {{"experiment", experiment.id}, {"error", kept.error().message}});
   }
 }
 
@@ -204,8 +204,8 @@ void ExperimentRunner::begin(Experiment experiment) {
   // Nothing is begun that is not on disk, or that was stopped meanwhile. If the disk refuses, the
   // next step tries again until the run is late.
   if (const auto begun = book_.put(experiment); !begun) {
-    return log_->warn("cannot begin a run experiment={} error={}", experiment.id,
-                      begun.error().message);
+    return log_.warn("cannot begin a run",
+                     {{"experiment", experiment.id}, {"error", begun.error().message}});
   }
   inject(experiment);
 }
@@ -452,8 +452,10 @@ void ExperimentRunner::stop(Experiment& experiment, ExperimentState ending,
                             const std::string& why) {
   ExperimentRun& run = experiment.runs.back();
   if (run.state == ExperimentState::running) {
-    log_->warn("a run ends early experiment={} run={} ending={} reason={}", experiment.id,
-               run.number, to_string(ending), why);
+    log_.warn("a run ends early", {{"experiment", experiment.id},
+                                   {"run", run.number},
+                                   {"ending", to_string(ending)},
+                                   {"reason", why}});
     run.state = ExperimentState::stopping;
     run.ending = ending;
     run.reason = why;

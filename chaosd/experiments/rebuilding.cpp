@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <format>
 #include <string>
 
-#include "common/base/log.hpp"
 #include "common/base/text.hpp"
 #include "common/cluster/timings.hpp"
 #include "common/report/bounds.hpp"
@@ -37,7 +37,7 @@ std::optional<std::chrono::seconds> time_down(const ExperimentStep& step) {
 Result<Outage> outage_of(const ExperimentStep& step, const Plan& plan) {
   Outage outage{{}, "", time_down(step).value_or(std::chrono::seconds{0}), kExpectationField};
   if (step.revert_when == RevertWhen::rebuilt)
-    outage.field = fmt::format("/steps/{}/revert_when", step.written_as);
+    outage.field = std::format("/steps/{}/revert_when", step.written_as);
   for (const auto& target : plan.targets) {
     const auto kind = target.kind.known();
     if (!kind || !keeps_node_down(*kind)) continue;
@@ -67,12 +67,12 @@ std::string what_is_unknown(const Result<Impact>& impact) {
 /// Returns why the replicas would find no place and what would help, or "" if they all would.
 std::string why_no_place(const Outage& outage, const Impact& impact) {
   if (impact.quorum_lost > 0) {
-    return fmt::format("without {}, {}; re-replication needs quorum, so take fewer nodes down",
+    return std::format("without {}, {}; re-replication needs quorum, so take fewer nodes down",
                        outage.names,
                        report::ranges_would(report::quorum_loss_of(impact), "lose quorum"));
   }
   if (impact.without_free_node == 0) return "";
-  return fmt::format(
+  return std::format(
       "{} of {} would have no node to move to; add {} to the cluster, or try `faultline demo "
       "--nodes {}`",
       counted(*impact.without_free_node, "replica"), outage.names,
@@ -96,14 +96,14 @@ Status check_time(const char* key, std::chrono::seconds time, const Impact& impa
   const auto scans = std::chrono::ceil<std::chrono::seconds>(
       timings::kScannerPassesMax * impact.scanner_pass.value_or(milliseconds{0}));
   if (time < dead_after + scans) {
-    plan.caveats.push_back(fmt::format(
+    plan.caveats.push_back(std::format(
         "{} is {}, but a healthy CockroachDB cluster of this size can need over {} s: {} s until a "
         "node is dead, and {} s for two passes of the replica scanner",
         key, time.count(), (dead_after + scans).count(), dead_after.count(), scans.count()));
   }
   if (time > dead_after) return kDone;
   return Error{ErrorCode::unsupported,
-               fmt::format("{} is {}, but this cluster begins re-replication only after {} s; "
+               std::format("{} is {}, but this cluster begins re-replication only after {} s; "
                            "allow more time, or lower server.time_until_store_dead",
                            key, time.count(), dead_after.count()),
                field};

@@ -149,7 +149,8 @@ std::optional<Reply> Api::dispatch(const HttpRequestIn& request, const Responder
                                    Handling& handling) const {
   if (const auto source = access_.check_source(request); !source) {
     const auto& why = source.error().message;
-    if (refusals_.is_due(why, parts_.clock.now().steady)) parts_.log->warn("{}", why);
+    if (refusals_.is_due(why, parts_.clock.now().steady))
+      parts_.log.warn("request refused", {{"reason", why}});
     return error_reply(source.error());
   }
   // The server leaves the body out of the reply to HEAD.
@@ -181,8 +182,10 @@ void Api::finish(Handling& handling, Reply reply, const Responder& respond) cons
   if (handling.once) book_.finish(*handling.once, reply);
   count_reply(reply);
   if (changes_something(handling.request.method) && !reply.is_routine) write_audit(handling, reply);
-  parts_.log->debug("request request_id={} method={} path={} status={}", handling.id,
-                    handling.request.method, handling.request.path, reply.status);
+  parts_.log.debug("request", {{"request_id", handling.id},
+                               {"method", handling.request.method},
+                               {"path", handling.request.path},
+                               {"status", reply.status}});
   add_request_id(reply, handling.id);
   respond(std::move(reply));
 }
@@ -209,8 +212,10 @@ void Api::handle(const HttpRequestIn& request, const Responder& respond) const {
   try {
     if (auto reply = dispatch(request, guarded, *handling)) guarded(std::move(*reply));
   } catch (const std::exception& exception) {
-    parts_.log->error("request failed request_id={} method={} path={} error={}", handling->id,
-                      request.method, request.path, exception.what());
+    parts_.log.error("request failed", {{"request_id", handling->id},
+                                        {"method", request.method},
+                                        {"path", request.path},
+                                        {"error", exception.what()}});
     guarded(error_reply({ErrorCode::internal, exception.what()}));
   }
 }

@@ -160,7 +160,7 @@ std::shared_ptr<Client> Clients::admit(int socket) {
   const bool is_first = !std::exchange(is_refusing_, true);
   lock.unlock();
   refused_.Increment();
-  if (is_first) log_->warn("too many connections, refusing new ones connections_max={}", most_);
+  if (is_first) log_.warn("too many connections, refusing new ones", {{"connections_max", most_}});
   return nullptr;
 }
 
@@ -171,7 +171,7 @@ void Clients::leave() {
   const bool is_over = count_ <= most_ / 2 && std::exchange(is_refusing_, false);
   lock.unlock();
   changed_.notify_all();
-  if (is_over) log_->info("accepting connections again");
+  if (is_over) log_.info("accepting connections again");
 }
 
 void Clients::send_slowly(std::shared_ptr<Client> client) {
@@ -256,7 +256,7 @@ void Door::onInput(const char* bytes, std::size_t size, const std::shared_ptr<Tc
     request->sender = [client] { return client->check_waiting(); };
     api_->handle(*request, respond);
   } catch (const std::exception& exception) {  // It would end the process.
-    log_->error("request failed error={}", exception.what());
+    log_.error("request failed", {{"error", exception.what()}});
     respond(error_reply({ErrorCode::internal, exception.what()}));
   }
 }

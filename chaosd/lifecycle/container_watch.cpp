@@ -10,7 +10,7 @@ void ContainerWatch::warn_of_unknown(const std::vector<TargetInfo>& targets) {
   for (const auto& target : targets) {
     if (std::exchange(reasons_[target.id], target.reason) == target.reason) continue;
     if (target.reason.empty()) continue;
-    log_->warn("target state is unknown target={} reason={}", target.name, target.reason);
+    log_.warn("target state is unknown", {{"target", target.name}, {"reason", target.reason}});
   }
 }
 

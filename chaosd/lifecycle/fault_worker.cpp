@@ -474,8 +474,8 @@ void FaultWorker::start(const Job& job) {
     done = runtime_->start(job.record.target_id, clock_.now().steady + kActLimit);
   }
   const std::string& name = job.record.view.target;
-  if (done) return log_->info("target started on request target={}", name);
-  log_->warn("target could not be started target={} error={}", name, done.error().message);
+  if (done) return log_.info("target started on request", {{"target", name}});
+  log_.warn("target could not be started", {{"target", name}, {"error", done.error().message}});
   const auto state = target ? target->state : ContainerState::unknown;
   feed_.publish({0, clock_.now().wall, ChaosEvent::Kind::target_state, name, std::nullopt,
                  std::nullopt, std::string{to_string(state)},
@@ -654,8 +654,8 @@ void FaultWorker::keep_marks(Job& job) {
   if (kept.error().code == ErrorCode::not_found && !deadline_passed(job.record, clock_.now())) {
     return lose_marks(job, "the helper that applied it exited", true);
   }
-  log_->warn("fault could not be maintained fault={} error={}", job.record.view.id.value,
-             kept.error().message);
+  log_.warn("fault could not be maintained",
+            {{"fault", job.record.view.id.value}, {"error", kept.error().message}});
 }
 
 void FaultWorker::lose_marks(Job& job, const std::string& reason, bool can_reapply) {
@@ -697,7 +697,7 @@ void FaultWorker::sweep() {
   for (const auto& [runtime, unreadable] : all) {
     for (const auto& why : unreadable) {
       if (!unreadable_marks_.insert(why).second) continue;
-      log_->error("cannot read an ownership mark, check for targets that are down mark={}", why);
+      log_.error("cannot read an ownership mark, check for targets that are down", {{"mark", why}});
     }
   }
 }
@@ -711,11 +711,11 @@ void FaultWorker::sweep_holds(Holds* holds, Deadline until) {
     if (fault && is_open(fault->view.state)) continue;
     const auto released = holds->release(hold, clock_.now().steady + kMarksLimit);
     if (released) {
-      log_->warn("removing orphaned fault helper fault={} target={}", hold.fault.value,
-                 hold.target_id);
+      log_.warn("removing orphaned fault helper",
+                {{"fault", hold.fault.value}, {"target", hold.target_id}});
     } else {
-      log_->error("cannot remove orphaned fault helper fault={} error={}", hold.fault.value,
-                  released.error().message);
+      log_.error("cannot remove orphaned fault helper",
+                 {{"fault", hold.fault.value}, {"error", released.error().message}});
     }
   }
 }
@@ -738,8 +738,9 @@ Status FaultWorker::put_mark(Job& job) {
   if (put) {
     job.progress.marked = true;
   } else {
-    log_->error("cannot write ownership mark fault={} target={} error={}", job.record.view.id.value,
-                job.record.view.target, put.error().message);
+    log_.error("cannot write ownership mark", {{"fault", job.record.view.id.value},
+                                               {"target", job.record.view.target},
+                                               {"error", put.error().message}});
   }
   return put;
 }
@@ -750,8 +751,8 @@ void FaultWorker::take_mark(const FaultId& fault, const std::string& target_id,
   const auto taken = marks.take_mark(fault, target_id, clock_.now().steady + kMarkLimit);
   fault_point("after:unmark");
   if (taken) return;
-  log_->warn("cannot remove ownership mark yet, will retry fault={} error={}", fault.value,
-             taken.error().message);
+  log_.warn("cannot remove ownership mark yet, will retry",
+            {{"fault", fault.value}, {"error", taken.error().message}});
 }
 
 /// A limit that another fault of ours has set must not be saved as the one before. If the journal

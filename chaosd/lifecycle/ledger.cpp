@@ -40,9 +40,10 @@ void Ledger::adopt(std::vector<Recovered> recovered) {
   for (auto& [record, progress, changed] : recovered) {
     entries_.push_back({record, progress, false});
     if (!is_open(record.view.state) && !changed) continue;
-    log_->warn("fault of an earlier run fault={} state={} target={} reason={}",
-               record.view.id.value, to_string(record.view.state), record.view.target,
-               record.view.reason);
+    log_.warn("fault of an earlier run", {{"fault", record.view.id.value},
+                                          {"state", to_string(record.view.state)},
+                                          {"target", record.view.target},
+                                          {"reason", record.view.reason}});
     if (changed) (void)write(entries_.back(), record);  // Logged there; healing goes on.
   }
 }
@@ -54,8 +55,8 @@ bool Ledger::adopt_found(const Recovered& found) {
   if (entry == nullptr) entry = &entries_.emplace_back();
   *entry = {found.record, found.progress, false};
   const auto& view = found.record.view;
-  log_->warn("found a fault by its mark that is missing in the journal fault={} kind={} target={}",
-             view.id.value, to_string(view.kind), view.target);
+  log_.warn("found a fault by its mark that is missing in the journal",
+            {{"fault", view.id.value}, {"kind", to_string(view.kind)}, {"target", view.target}});
   (void)write(*entry, found.record);  // Logged there; healing goes on.
   wake_workers();
   return true;
@@ -243,15 +244,19 @@ void Ledger::mark_overdue(const Now& now) {
     // It has been removed, and is only watched for a late effect.
     if (entry.progress.undone && now.steady < entry.progress.settle_until + kOverdueAfter) continue;
     view.overdue = true;
-    log_->error("fault is overdue fault={} target={} state={}", view.id.value, view.target,
-                to_string(view.state));
+    log_.error(
+        "fault is overdue",
+        {{"fault", view.id.value}, {"target", view.target}, {"state", to_string(view.state)}});
     publish(view);
   }
 }
 
 void Ledger::publish(const FaultView& fault) {
-  log_->info("fault fault={} kind={} target={} state={} reason={}", fault.id.value,
-             to_string(fault.kind), fault.target, to_string(fault.state), fault.reason);
+  log_.info("fault", {{"fault", fault.id.value},
+                      {"kind", to_string(fault.kind)},
+                      {"target", fault.target},
+                      {"state", to_string(fault.state)},
+                      {"reason", fault.reason}});
   feed_.publish({0, clock_.now().wall, ChaosEvent::Kind::fault_state, fault.target, fault.node_id,
                  fault.id, std::string{to_string(fault.state)}, describe(fault),
                  fault.experiment ? std::optional{fault.experiment->id} : std::nullopt});

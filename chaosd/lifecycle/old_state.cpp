@@ -55,7 +55,7 @@ Status take_over_state(const std::string& old_folder, const std::string& folder,
   fs::remove(old_folder + "/journal.jsonl");
   std::error_code ignored;
   fs::remove_all(old_folder, ignored);
-  log->info("moved the state to the default folder from={} to={}", old_folder, folder);
+  log.info("moved the state to the default folder", {{"from", old_folder}, {"to", folder}});
   return kDone;
 } catch (const fs::filesystem_error& error) {
   return Error{ErrorCode::unavailable,

@@ -132,7 +132,7 @@ void Vigil::protect(const std::vector<FaultRecord>& records, const Result<Cluste
   const std::string reason = why_undo(records, others, state);
   if (reason.empty()) return;
   for (const auto& record : watched) {
-    log_->warn("the guard reverts a fault fault={} reason={}", record.view.id.value, reason);
+    log_.warn("the guard reverts a fault", {{"fault", record.view.id.value}, {"reason", reason}});
     (void)ledger_.request_undo(record.view.id, reason);
   }
 }
@@ -196,9 +196,9 @@ void Vigil::report_blind(const std::vector<FaultRecord>& records, const std::str
   const bool was_blind = std::exchange(blind_, !why.empty());
   if (was_blind == blind_) return;
   if (blind_) {
-    log_->warn("active faults are not watched and end at their deadlines error={}", why);
+    log_.warn("active faults are not watched and end at their deadlines", {{"error", why}});
   } else {
-    log_->info("active faults are watched again");
+    log_.info("active faults are watched again");
   }
   for (const auto& record : records) {
     if (!is_open(record.view.state)) continue;

@@ -303,7 +303,7 @@ void keep_nodes_known(const std::stop_token& stop, Exporter& exporter, TargetBoa
     board.put_nodes(state ? Result{state->nodes} : state.error(), clock.now().wall,
                     state ? state->cluster_id : std::nullopt);
     if (!state && state.error().message != failed_before) {
-      log->warn("cannot read the nodes from the exporter error={}", state.error().message);
+      log.warn("cannot read the nodes from the exporter", {{"error", state.error().message}});
     }
     const bool is_learning =
         std::chrono::steady_clock::now() < young_until &&

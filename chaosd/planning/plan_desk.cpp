@@ -30,7 +30,7 @@ bool PlanDesk::step() {
                    "nothing was done: the request waited too long for other plans; try again"});
     }
   } catch (const std::exception& exception) {
-    log_->error("plan failed error={}", exception.what());
+    log_.error("plan failed", {{"error", exception.what()}});
     next.refuse({ErrorCode::internal, exception.what()});
   }
   return true;

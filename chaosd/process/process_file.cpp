@@ -106,8 +106,8 @@ void check_other_keys(const input::Yaml& document) {
       throw Wrong{name, "in line " + std::to_string(key.line()) +
                             " lists a process; move it below processes"};
     }
-    make_logger("files")->warn("a key of the process file is not used key={} line={}", name,
-                               key.line());
+    make_logger("files").warn("a key of the process file is not used",
+                              {{"key", name}, {"line", key.line()}});
   }
 }
 

@@ -94,7 +94,7 @@ Audit::Audit(const std::string& directory, Logger log, std::int64_t bytes_max,
   read_older(1);
   if (!entries_.empty()) newest_seq_ = entries_.back().seq;
   if (const auto mended = mend(path_); !mended) {
-    log_->error("cannot repair the audit log error={}", mended.error().message);
+    log_.error("cannot repair the audit log", {{"error", mended.error().message}});
   }
 }
 
@@ -107,7 +107,7 @@ void Audit::read_older(std::size_t count) const {
     lock.unlock();
     const auto older = newest_in(path_of(age), missing, before);
     if (!older) {
-      log_->error("cannot read the audit log error={}", older.error().message);
+      log_.error("cannot read the audit log", {{"error", older.error().message}});
       continue;
     }
     lock.lock();
@@ -165,7 +165,7 @@ void Audit::append(AuditEntry entry) {
   const auto work = [this, line] {
     const bool failed = !write(line);
     if (failed && !std::exchange(failing_, true)) {
-      log_->error("cannot write the audit log error={}", std::strerror(errno));
+      log_.error("cannot write the audit log", {{"error", std::strerror(errno)}});
     }
     failing_ = failed;
     if (failed) failures_.Increment();
@@ -174,7 +174,7 @@ void Audit::append(AuditEntry entry) {
   auto pending = disk_.post(work, line.size());
   lock.unlock();
   if (!pending.result.valid()) failures_.Increment();
-  if (!pending.await(disk_wait_)) log_->warn("the disk is slow, the audit log is behind");
+  if (!pending.await(disk_wait_)) log_.warn("the disk is slow, the audit log is behind");
 }
 
 std::vector<AuditEntry> Audit::last(std::size_t limit, std::optional<std::int64_t> before) const {

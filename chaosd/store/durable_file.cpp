@@ -5,10 +5,10 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
+#include <format>
 #include <utility>
 
 #include <fcntl.h>
-#include <spdlog/fmt/fmt.h>
 #include <unistd.h>
 #include <zlib.h>
 
@@ -22,7 +22,7 @@ namespace {
 /// CRC-32.
 std::string checksum(std::string_view text) {
   const auto* bytes = reinterpret_cast<const Bytef*>(text.data());
-  return fmt::format("{:08x}", ::crc32(0, bytes, static_cast<uInt>(text.size())));
+  return std::format("{:08x}", ::crc32(0, bytes, static_cast<uInt>(text.size())));
 }
 
 Status write_and_flush(const Descriptor& file, std::string_view text, const std::string& path) {
@@ -137,21 +137,20 @@ Status DurableFile::replace(std::string_view lines) {
 
 void log_damage(const FileDamage& damage, const std::string& name, const Logger& log) {
   if (damage.unreadable)
-    log->error("cannot read a file, it was renamed file={0} to={0}.unreadable", name);
+    log.error("cannot read a file, it was renamed", {{"file", name}, {"to", name + ".unreadable"}});
   if (damage.corrupt_lines > 0) {
-    log->error("a file has unreadable lines file={0} copy={0}.corrupt count={1}", name,
-               damage.corrupt_lines);
+    log.error("a file has unreadable lines",
+              {{"file", name}, {"copy", name + ".corrupt"}, {"count", damage.corrupt_lines}});
   }
   if (!damage.newer_lines.empty()) {
-    log->error(
+    log.error(
         "a file has lines of a newer version, which are kept and not acted on; run that version to "
-        "end its faults and experiments file={} count={}",
-        name, std::ranges::count(damage.newer_lines, '\n'));
+        "end its faults and experiments",
+        {{"file", name}, {"count", std::ranges::count(damage.newer_lines, '\n')}});
   }
   if (!damage.unwritten.empty()) {
-    log->error(
-        "cannot rewrite a file, nothing new is started until it can be written file={} error={}",
-        name, damage.unwritten);
+    log.error("cannot rewrite a file, nothing new is started until it can be written",
+              {{"file", name}, {"error", damage.unwritten}});
   }
 }
 

@@ -12,7 +12,7 @@ Status QueuedFile::append(std::string lines) {
   });
   auto written = pending.await(patience_);
   if (written || written.error().code != ErrorCode::timeout) return written;
-  log_->warn("the disk is slow, a record will follow path={}", file_.path());
+  log_.warn("the disk is slow, a record will follow", {{"path", file_.path()}});
   return kDone;
 }
 
@@ -40,7 +40,7 @@ void QueuedFile::replace(std::string lines) {
     auto replaced = file_.replace(lines);
     is_long_ = false;
     if (replaced) refused_lines_.clear();
-    if (!replaced) log_->warn("cannot compact a file error={}", replaced.error().message);
+    if (!replaced) log_.warn("cannot compact a file", {{"error", replaced.error().message}});
     return replaced;
   });
   (void)pending.await(patience_);
@@ -61,7 +61,7 @@ Status QueuedFile::write(const std::string& lines) {
 
 Status QueuedFile::count_failure(const Error& error) {
   failures_.Increment();
-  log_->error("cannot write a record path={} error={}", file_.path(), error.message);
+  log_.error("cannot write a record", {{"path", file_.path()}, {"error", error.message}});
   return error;
 }
 

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cctype>
 #include <csignal>
+#include <format>
 #include <memory>
 #include <optional>
 #include <string>
@@ -52,10 +53,8 @@ Status start_demo(launch::Supervisor& supervisor, launch::DemoCluster& cluster,
   exporter.argv.push_back("--reservations.dir=" + wiring.folder + "/reservations");
   // Every demo has a new cluster, so only the reports of an earlier one are kept.
   const auto recording = wiring.folder + "/demo-recording";
-  const auto log = make_logger("demo");
-  log->set_level(spdlog::level::err);
   if (std::filesystem::exists(recording)) supervisor.tell("keeping the reports of the last demo");
-  auto closed = reports::Reports::close_folder(recording, SystemClock{}.wall(), log,
+  auto closed = reports::Reports::close_folder(recording, SystemClock{}.wall(), make_logger("demo"),
                                                [&] { return supervisor.interrupt().seen(); });
   if (!closed) return closed;
   exporter.argv.push_back("--recorder.dir=" + recording);
@@ -71,7 +70,7 @@ Status start_demo(launch::Supervisor& supervisor, launch::DemoCluster& cluster,
       daemon->not_inherited.emplace_back("FAULTLINE_PROMETHEUS_");
     }
     exporter.argv.push_back(
-        fmt::format("--prometheus.evaluation-delay={}ms", prometheus->query_offset().count()));
+        std::format("--prometheus.evaluation-delay={}ms", prometheus->query_offset().count()));
     if (auto started = prometheus->start(supervisor, cluster, wiring); !started) return started;
   }
   auto status = cluster.start(supervisor, [&] {
@@ -179,7 +178,7 @@ Status run_demo(DemoFlags& flags) {
                                   : "The web UI has no login and listens on all addresses: whoever "
                                     "reaches its port can use it.\n";
   print_out(
-      fmt::format("\nFaultline is up after {:.1f} s:   {}\n\n{}\n{}Ctrl-C stops everything.\n",
+      std::format("\nFaultline is up after {:.1f} s:   {}\n\n{}\n{}Ctrl-C stops everything.\n",
                   launch::seconds_since(began), run.page_url(),
                   demo_tour(cluster, *wiring, command, enter) +
                       (prometheus ? alerts_tour(*prometheus, cluster, command) : ""),

@@ -5,12 +5,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <format>
 #include <map>
 #include <utility>
 
 #include "cli/launch/folders.hpp"
 #include "cli/launch/readiness.hpp"
-#include "common/base/log.hpp"
 #include "common/base/text.hpp"
 #include "common/wire/json_write.hpp"
 
@@ -95,7 +95,7 @@ Status shorten_time_until_dead(Supervisor& supervisor, DemoCluster& cluster) {
     cluster.dead_after = time;
     status = supervisor.run(sql_client_of(
         cluster,
-        {fmt::format("SET CLUSTER SETTING server.time_until_store_dead = '{}s'", time.count())}));
+        {std::format("SET CLUSTER SETTING server.time_until_store_dead = '{}s'", time.count())}));
     if (status) break;
   }
   return status;
@@ -263,7 +263,7 @@ std::optional<std::string> demo_advice(const Ranges& ranges, int nodes_count,
   const auto most =
       std::ranges::max_element(tables, {}, [](const auto& one) { return one.second; });
   if (most == tables.end()) return std::nullopt;
-  return fmt::format(
+  return std::format(
       "\n"
       "  The replicas are in place. In the web UI:\n"
       "    1. Kill {0}. A few seconds later the cluster notices. No range loses quorum.\n"

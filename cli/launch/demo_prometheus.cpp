@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
+#include <format>
 #include <map>
 #include <set>
 #include <utility>
@@ -10,7 +11,6 @@
 #include "cli/launch/folders.hpp"
 #include "cli/launch/readiness.hpp"
 #include "common/base/files.hpp"
-#include "common/base/log.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/simulated_metrics.hpp"
 #include "common/base/text.hpp"
@@ -25,7 +25,7 @@ namespace {
 
 constexpr const char* kName = "prometheus";
 
-std::string copy_name(std::size_t index) { return fmt::format("rules-{}.yml", index + 1); }
+std::string copy_name(std::size_t index) { return std::format("rules-{}.yml", index + 1); }
 
 /// By default the jobs are named as in Cockroach Labs' configuration and in
 /// prometheus/prometheus.yml.
@@ -41,7 +41,7 @@ std::string configuration_of(std::size_t files_count, const ScrapeNames& names,
     labels[label.substr(0, label.find('='))] = label.substr(label.find('=') + 1);
   const auto of_nodes = wire::dump(labels);
   labels.erase("job");
-  return fmt::format(R"(global: {{scrape_interval: 5s, evaluation_interval: 2s}}
+  return std::format(R"(global: {{scrape_interval: 5s, evaluation_interval: 2s}}
 rule_files: {}
 scrape_configs:
   - job_name: faultline

@@ -1,10 +1,10 @@
 #include "cli/launch/readiness.hpp"
 
 #include <filesystem>
+#include <format>
 
 #include "cli/launch/folders.hpp"
 #include "cli/program/settings.hpp"
-#include "common/base/log.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/standard_output.hpp"
 #include "common/base/text.hpp"
@@ -90,7 +90,7 @@ void say_when_well(Supervisor& supervisor, int exporter_port, SteadyTime began,
   };
   supervisor.supervise(has_settled, std::chrono::steady_clock::now() + std::chrono::minutes{2});
   if (title.empty() || supervisor.interrupt().seen()) return;
-  print_out(fmt::format("{} (after {:.1f} s)\n", printable(title), seconds_since(began)));
+  print_out(std::format("{} (after {:.1f} s)\n", printable(title), seconds_since(began)));
 }
 
 double seconds_since(SteadyTime began) {

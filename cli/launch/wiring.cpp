@@ -5,8 +5,9 @@
 #include <array>
 #include <vector>
 
+#include <spdlog/fmt/fmt.h>
+
 #include "cli/launch/folders.hpp"
-#include "common/base/log.hpp"
 
 namespace faultline::cli::launch {
 

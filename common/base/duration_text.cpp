@@ -2,8 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
-
-#include <spdlog/fmt/fmt.h>
+#include <format>
 
 namespace faultline {
 
@@ -22,8 +21,8 @@ std::string as_flag_value(std::int64_t ms) {
 }
 
 std::string as_countdown(std::int64_t whole) {
-  if (whole < 3600) return fmt::format("{}:{:02}", whole / 60, whole % 60);
-  return fmt::format("{}:{:02}:{:02}", whole / 3600, whole / 60 % 60, whole % 60);
+  if (whole < 3600) return std::format("{}:{:02}", whole / 60, whole % 60);
+  return std::format("{}:{:02}:{:02}", whole / 3600, whole / 60 % 60, whole % 60);
 }
 
 }  // namespace
@@ -39,7 +38,7 @@ std::string duration_text(milliseconds time, DurationForm form) {
     case DurationForm::age:
       return whole < 120 ? in_units(whole, " s") : in_units(whole / 60, " min");
     case DurationForm::measured:
-      if (whole < 10 && time.count() % 1'000 >= 50) return fmt::format("{:.1f} s", exact);
+      if (whole < 10 && time.count() % 1'000 >= 50) return std::format("{:.1f} s", exact);
       if (nearest < 120) return in_units(nearest, " s");
       break;
     case DurationForm::rounded:

@@ -1,20 +1,52 @@
 #pragma once
 
+#include <concepts>
+#include <initializer_list>
 #include <memory>
+#include <span>
 #include <string>
+#include <string_view>
+#include <utility>
 
-#include <spdlog/logger.h>
-#include <spdlog/spdlog.h>
+#include <spdlog/fwd.h>
 
 #include "common/base/result.hpp"
 
-// Compiled in log.cpp. Without this every file that logs compiles it again, for 6 s.
-extern template void fmt::detail::vformat_to<char>(fmt::detail::buffer<char>&, fmt::string_view,
-                                                   fmt::format_args, fmt::detail::locale_ref);
-
 namespace faultline {
 
-using Logger = std::shared_ptr<spdlog::logger>;
+/// One value of a log line. It may contain any bytes.
+struct LogField {
+  LogField(const char* name, std::string_view text) : key(name), value(text) {}
+  LogField(const char* name, std::integral auto number)
+      : key(name), value(std::to_string(number)) {}
+
+  const char* key;
+  std::string value;
+};
+
+/// Writes a fixed message, and each value under its own key. Below its level, it formats and locks
+/// nothing. Any thread.
+class Logger {
+ public:
+  enum class Level { debug, info, warn, error };
+  using Fields = std::initializer_list<LogField>;
+
+  explicit Logger(std::shared_ptr<spdlog::logger> output) : output_(std::move(output)) {}
+
+  void debug(const char* what, Fields fields = {}) const { write(Level::debug, what, fields); }
+  void info(const char* what, Fields fields = {}) const { write(Level::info, what, fields); }
+  void warn(const char* what, Fields fields = {}) const { write(Level::warn, what, fields); }
+  void error(const char* what, Fields fields = {}) const { write(Level::error, what, fields); }
+  void write(Level level, const char* what, std::span<const LogField> fields) const;
+
+ private:
+  std::shared_ptr<spdlog::logger> output_;
+};
+
+/// Returns the start of a text from outside, so that its sender cannot fill the log.
+[[nodiscard]] inline std::string_view cut_for_log(std::string_view text) {
+  return text.substr(0, 300);
+}
 
 struct LogOptions {
   std::string level = "info";     ///< debug, info, warn, error

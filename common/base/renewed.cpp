@@ -78,10 +78,10 @@ void log_renewal(const LoadedFiles& before, const LoadedFiles& after) {
     if (std::ranges::find(before.files, file) == before.files.end()) changed.push_back(file.path);
   }
   if (after.error.empty() && !changed.empty()) {
-    make_logger("files")->info("files were read again paths={}", listed(changed));
+    make_logger("files").info("files were read again", {{"paths", listed(changed)}});
   } else if (!after.error.empty() && after.error != before.error) {
-    make_logger("files")->warn("a changed file cannot be used; keeping the last good one error={}",
-                               after.error);
+    make_logger("files").warn("a changed file cannot be used; keeping the last good one",
+                              {{"error", after.error}});
   }
 }
 

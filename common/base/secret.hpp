@@ -5,8 +5,6 @@
 #include <string_view>
 #include <utility>
 
-#include <spdlog/fmt/fmt.h>
-
 namespace faultline {
 
 /// A password or a token. It prints as "[secret]" wherever it is printed, and `reveal`
@@ -38,11 +36,3 @@ class Secret {
 };
 
 }  // namespace faultline
-
-template <>
-struct fmt::formatter<faultline::Secret> : fmt::formatter<std::string_view> {
-  template <class Context>
-  auto format(const faultline::Secret&, Context& context) const {
-    return fmt::formatter<std::string_view>::format(faultline::Secret::kShown, context);
-  }
-};

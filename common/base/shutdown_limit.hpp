@@ -20,7 +20,7 @@ class ShutdownLimit {
       std::unique_lock lock(mutex);
       const auto is_over = [&] { return stop.stop_requested(); };
       if (std::condition_variable_any{}.wait_for(lock, stop, kIoWaitMax, is_over)) return;
-      log->error("exiting although some threads have not stopped; a disk may be hanging");
+      log.error("exiting although some threads have not stopped; a disk may be hanging");
       std::quick_exit(1);
     }};
   }

@@ -37,8 +37,8 @@ Result<Secret> input::read_secret(const std::string& path, SecretKind kind) {
   }
   if (const auto more = std::find_if(std::next(first), lines.end(), has_text);
       more != lines.end()) {
-    make_logger("files")->warn("the secret is the first line; another is not used path={} line={}",
-                               path, more - lines.begin() + 1);
+    make_logger("files").warn("the secret is the first line; another is not used",
+                              {{"path", path}, {"line", more - lines.begin() + 1}});
   }
   auto secret = kind == SecretKind::token ? words_in(*first).front() : without_blanks_after(*first);
   // Text that was copied from a web page may begin with a zero-width space.

@@ -125,7 +125,7 @@ void HttpServer::run() {
     try {
       io_.run();
     } catch (const std::exception& error) {
-      log_->error("HTTP handler failed error={}", error.what());
+      log_.error("HTTP handler failed", {{"error", error.what()}});
     }
   }
 }
@@ -148,7 +148,7 @@ void HttpServer::accept_next(const std::shared_ptr<Port>& port) {
 
 /// Pauses after a failure. File descriptors have probably run out, so retrying at once would spin.
 void HttpServer::pause_accepting(const std::shared_ptr<Port>& port, const std::string& why) {
-  if (!std::exchange(accept_failing_, true)) log_->warn("cannot accept error={}", why);
+  if (!std::exchange(accept_failing_, true)) log_.warn("cannot accept", {{"error", why}});
   port->pause.expires_after(kAcceptPause);
   port->pause.async_wait([this, port](const error_code&) { accept_next(port); });
 }

@@ -230,10 +230,10 @@ class Poller final : public Pace {
     // Logged once for each kind of failure until the source works again.
     const auto reason = ok ? 0U : 1U << static_cast<unsigned>(result.error().code);
     if ((reasons_logged_ & reason) != reason) {
-      log_->warn("source failed source={} error={}", name_, result.error().message);
+      log_.warn("source failed", {{"source", name_}, {"error", result.error().message}});
       reasons_logged_ |= reason;
     } else if (ok && failures_ > 0) {
-      log_->info("source works again source={} failures={}", name_, failures_);
+      log_.info("source works again", {{"source", name_}, {"failures", failures_}});
     }
     failures_ = ok ? 0 : failures_ + 1;
     if (ok) reasons_logged_ = 0;

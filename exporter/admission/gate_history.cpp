@@ -1,5 +1,4 @@
 #include "exporter/admission/gate_history.hpp"
-#include "common/base/log_field.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -54,9 +53,11 @@ void GateHistory::add(const Review& review, GateResult result, WaitingPod pod) {
   const auto earlier = own_.extract(review.pod);
   const bool has_waited = earlier && now < earlier.mapped().forget_at;
   if (has_waited ? result != GateResult::denied : result != GateResult::passed) {
-    log_->info("pod reviewed pod={}/{} result={} address={}{} reason={}", review.space, review.pod,
-               to_string(result), review.address, log_field("holder", pod.stop.holder),
-               pod.stop.reason);
+    log_.info("pod reviewed", {{"pod", review.space + "/" + review.pod},
+                               {"result", to_string(result)},
+                               {"address", review.address},
+                               {"holder", cut_for_log(pod.stop.holder)},
+                               {"reason", pod.stop.reason}});
   }
   const bool waits = result == GateResult::denied || result == GateResult::would_deny;
   if (waits && own_.size() < kWaitingPodsMax) {
@@ -103,9 +104,9 @@ void GateHistory::set_problems(std::vector<api::GateProblem> problems) {
   const auto before = std::exchange(logged_, problems_);
   for (const auto& [kind, sentence] : logged_) {
     if (std::ranges::count(before, kind, &api::GateProblem::kind) == 0)
-      log_->error("gate does not protect kind={} reason={}", kind, sentence);
+      log_.error("gate does not protect", {{"kind", kind}, {"reason", sentence}});
   }
-  if (logged_.empty() && !before.empty()) log_->info("gate is protecting again");
+  if (logged_.empty() && !before.empty()) log_.info("gate is protecting again");
 }
 
 std::optional<std::string> GateHistory::waiting_behind(const std::string& uid) const {

@@ -187,11 +187,12 @@ class RunningGate final : public GateServer, public KubernetesView {
     if (gate_.is_ready() == is_open_) return;
     is_open_ = gate_.is_ready() && open_port();
     if (is_open_) {
-      log_->info("gate accepts reviews mode={} address={}", options_.mode, options_.listen_address);
+      log_.info("gate accepts reviews",
+                {{"mode", options_.mode}, {"address", options_.listen_address}});
       return;
     }
     server_.close();
-    log_->warn("gate does not accept reviews address={}", options_.listen_address);
+    log_.warn("gate does not accept reviews", {{"address", options_.listen_address}});
   }
 
   /// A connection carries one review, so that Kubernetes chooses an exporter anew for each.

@@ -121,7 +121,7 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
   /// Returns the refusal of a Host or an Origin, and logs it.
   [[nodiscard]] Reply foreign(const std::string& why) const {
     if (context_.refusals.is_due(why, std::chrono::steady_clock::now()))
-      context_.log->warn("{}", why);
+      context_.log.warn("request refused", {{"reason", why}});
     return problem(403, "forbidden", why);
   }
 
@@ -258,11 +258,8 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
   void refuse(Reply reply) { send(std::move(reply), false); }
 
   void send(Reply reply, bool keep_alive) {
-    if (caller_) {
-      const auto line =
-          reservation_log_line(*caller_, request_->method(), request_->target(), reply);
-      if (!line.empty()) context_.log->info("{}", line);
-    }
+    if (caller_)
+      log_reservation_change(context_.log, *caller_, request_->method(), request_->target(), reply);
     auto response = with_web_headers(std::move(reply), context_);
     response.closes = !keep_alive;
     request_->respond(std::move(response));

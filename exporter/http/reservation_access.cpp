@@ -1,6 +1,7 @@
 #include "exporter/http/reservation_access.hpp"
 
 #include <algorithm>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
@@ -8,7 +9,6 @@
 #include "common/api/exporter.hpp"
 #include "common/api/problem.hpp"
 #include "common/api/reservations.hpp"
-#include "common/base/log_field.hpp"
 #include "common/base/text.hpp"
 #include "common/base/url.hpp"
 #include "common/cluster/node_names.hpp"
@@ -17,49 +17,61 @@ namespace faultline::stream {
 
 namespace {
 
+using LogFields = std::vector<LogField>;
+
 /// Leaves out an empty value.
-std::string log_pair(std::string_view name, std::string_view value) {
-  return value.empty() ? "" : log_field(name, value);
+void add_text(LogFields& fields, const char* key, std::string_view value) {
+  if (!value.empty()) fields.emplace_back(key, cut_for_log(value));
 }
 
-std::string log_pairs(const Reservation& reservation) {
-  return " id=" + reservation.id + log_pair("nodes", node_names(reservation.nodes)) +
-         " duration_ms=" + std::to_string((reservation.until - reservation.since).count()) +
-         log_pair("holder", reservation.holder);
+void add_reservation(LogFields& fields, const Reservation& reservation) {
+  fields.emplace_back("id", reservation.id);
+  add_text(fields, "nodes", node_names(reservation.nodes));
+  fields.emplace_back("duration_ms", (reservation.until - reservation.since).count());
+  add_text(fields, "holder", reservation.holder);
 }
 
-std::string log_pairs(const Caller& caller) {
+void add_caller(LogFields& fields, const Caller& caller) {
   std::string token = caller.shows_token ? "unknown" : "";
   if (caller.token) {
     token = std::string{to_string(caller.token->role)} + " of line " +
             std::to_string(caller.token->line);
   }
-  return " address=" + caller.address + log_pair("forwarded_for", caller.forwarded_for) +
-         log_pair("login", caller.login) + log_pair("token", token);
+  fields.emplace_back("address", caller.address);
+  add_text(fields, "forwarded_for", caller.forwarded_for);
+  add_text(fields, "login", caller.login);
+  add_text(fields, "token", token);
 }
 
-/// Describes the outcome with selected parameters only, because the query may contain a token.
-std::string outcome_of_change(bool releases, std::string_view path, Query& query,
-                              const Reply& reply) {
+/// Returns the message, or null if there is nothing to log. It adds selected parameters only,
+/// because the query may contain a token.
+const char* add_outcome(LogFields& fields, bool releases, std::string_view path, Query& query,
+                        const Reply& reply) {
   const auto document = nlohmann::json::parse(reply.body, nullptr, false);
-  const auto reserved = api::decode<api::Reserved>(document);
-  if (reserved.reservation) return "reserved" + log_pairs(*reserved.reservation);
+  if (const auto reserved = api::decode<api::Reserved>(document).reservation) {
+    add_reservation(fields, *reserved);
+    return "reserved";
+  }
   if (const auto changed = api::decode<api::ReservationList>(document).reservations;
       !changed.empty()) {
     const auto& one = changed.front();
-    if (releases) return "released" + log_pairs(one);
+    add_reservation(fields, one);
+    if (releases) return "released";
     const bool is_new =
         parse_integer(query.one("duration_ms").value_or("")) == (one.until - one.since).count();
-    return is_new ? "reserved by a renewal" + log_pairs(one) : "";
+    return is_new ? "reserved by a renewal" : nullptr;
   }
-  const auto why = " status=" + std::to_string(reply.status) +
-                   log_pair("reason", api::decode<api::Problem>(document).detail);
   const auto below = path.substr(api::ReserveRequest::kPath.size());
-  if (!below.empty())
-    return (releases ? "release refused" : "renewal refused") + log_pair("id", below.substr(1)) +
-           why;
-  return "reservation refused" + log_pair("nodes", query.one("nodes").value_or("")) +
-         log_pair("holder", query.one("holder").value_or("")) + why;
+  if (below.empty()) {
+    add_text(fields, "nodes", query.one("nodes").value_or(""));
+    add_text(fields, "holder", query.one("holder").value_or(""));
+  } else {
+    add_text(fields, "id", below.substr(1));
+  }
+  fields.emplace_back("status", reply.status);
+  add_text(fields, "reason", api::decode<api::Problem>(document).detail);
+  if (below.empty()) return "reservation refused";
+  return releases ? "release refused" : "renewal refused";
 }
 
 }  // namespace
@@ -87,13 +99,16 @@ std::optional<Reply> refusal_of(const Caller& caller) {
       {{"WWW-Authenticate", "Bearer realm=\"faultline-exporter\""}});
 }
 
-std::string reservation_log_line(const Caller& caller, std::string_view method,
-                                 std::string_view target, const Reply& reply) {
+void log_reservation_change(const Logger& log, const Caller& caller, std::string_view method,
+                            std::string_view target, const Reply& reply) {
   const auto path = target.substr(0, target.find('?'));
   Query query{target.substr(std::min(target.size(), path.size() + 1))};
-  const auto cluster = log_pair("target", query.one("target").value_or(""));
-  const auto outcome = outcome_of_change(method == "DELETE", path, query, reply);
-  return outcome.empty() ? "" : outcome + cluster + log_pairs(caller);
+  LogFields fields;
+  const char* const message = add_outcome(fields, method == "DELETE", path, query, reply);
+  if (message == nullptr) return;
+  add_text(fields, "target", query.one("target").value_or(""));
+  add_caller(fields, caller);
+  log.write(Logger::Level::info, message, fields);
 }
 
 }  // namespace faultline::stream

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "common/base/log.hpp"
 #include "common/input/token_book.hpp"
 #include "exporter/http/pages.hpp"
 
@@ -25,9 +26,8 @@ struct Caller {
 /// Returns the 401 or 403 reply if the caller may change nothing. Pure.
 [[nodiscard]] std::optional<Reply> refusal_of(const Caller& caller);
 
-/// Returns the log line for a request to `target` and its uncompressed reply. The line is empty for
-/// a renewal that only extends a reservation. Pure.
-[[nodiscard]] std::string reservation_log_line(const Caller& caller, std::string_view method,
-                                               std::string_view target, const Reply& reply);
+/// Logs a request to `target` and its uncompressed reply, unless it only extends a reservation.
+void log_reservation_change(const Logger& log, const Caller& caller, std::string_view method,
+                            std::string_view target, const Reply& reply);
 
 }  // namespace faultline::stream

@@ -123,7 +123,7 @@ Reply Routes::answer(const Request& request) {
       compress(reply, request.accept_encoding);
     return reply;
   } catch (const std::exception& error) {
-    log_->error("route failed path={} error={}", request.path, error.what());
+    log_.error("route failed", {{"path", request.path}, {"error", error.what()}});
     return problem(500, "internal", "internal error, see the log");
   }
 }

@@ -71,9 +71,9 @@ class StreamServer::Impl {
     auto status = load_files();
     show_load(static_cast<bool>(status));
     if (status) {
-      log_->info("reloaded");
+      log_.info("reloaded");
     } else {
-      log_->error("reload failed error={}", status.error().message);
+      log_.error("reload failed", {{"error", status.error().message}});
     }
     return status;
   }

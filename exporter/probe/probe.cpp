@@ -1,6 +1,7 @@
 #include "exporter/probe/probe.hpp"
 
 #include <algorithm>
+#include <format>
 #include <memory>
 #include <utility>
 
@@ -100,8 +101,9 @@ Probe::Probe(ProbeOptions options, Wiring wiring, Logger log)
       second_{{}, kSecond} {}
 
 void Probe::start() {
-  log_->info("the probe writes to the cluster table={} rate={} timeout_ms={}", ProbeTable::kName,
-             options_.rate, options_.timeout.count());
+  log_.info("the probe writes to the cluster", {{"table", ProbeTable::kName},
+                                                {"rate", std::format("{}", options_.rate)},
+                                                {"timeout_ms", options_.timeout.count()}});
   thread_ = std::jthread([this](const std::stop_token& stop) {
     while (!stop.stop_requested()) wait(step());
   });
@@ -322,8 +324,8 @@ void Probe::check(const ProbeLedger::Read& read, const ProbeLedger::Rows& found)
   }
   if (lost == 0) return;
   lost_at_ = wiring_.clock.steady();
-  log_->error("acknowledged writes are missing writer={} lost={}",
-              ProbeTable::writer(read.part, options_.writer), lost);
+  log_.error("acknowledged writes are missing",
+             {{"writer", ProbeTable::writer(read.part, options_.writer)}, {"lost", lost}});
 }
 
 void Probe::note(Lane& lane, ProbeOperation operation, const sql::Answer& answer) {
@@ -339,7 +341,7 @@ void Probe::note(Lane& lane, ProbeOperation operation, const sql::Answer& answer
   ++stats.failed;
   const auto& error = answer.rows.error();
   lane.probe.reason = std::string{to_string(operation)} + ": " + error.message;
-  log_->debug("a statement failed node={} error={}", lane.id.value, lane.probe.reason);
+  log_.debug("a statement failed", {{"node", lane.id.value}, {"error", lane.probe.reason}});
   if (operation == ProbeOperation::read) return;  // The opinion is about writes.
   lane.probe.hindrance = hindrance_of(error);
   if (lane.probe.hindrance.empty()) return;
@@ -364,7 +366,7 @@ void Probe::publish(SteadyTime now) {
   part->ledger.rate = options_.rate;
   if (const auto before = latest({}).part;
       before && part->ledger.stale_reads > before->ledger.stale_reads) {
-    log_->error("reads returned stale data stale_reads={}", part->ledger.stale_reads);
+    log_.error("reads returned stale data", {{"stale_reads", part->ledger.stale_reads}});
   }
   part->lost_lately = lost_at_ && now - *lost_at_ < kLossIsNews;
   poll::Reading<ProbePart> reading{std::move(part), health(), ++seconds_};

@@ -114,7 +114,7 @@ void ProbeTable::run(Step step) {
 
 void ProbeTable::ended(Step step, const Result<sql::Rows>& rows) {
   const auto note = [&](const char* what) {
-    if (!rows) log_->info("{} table={} error={}", what, kName, rows.error().message);
+    if (!rows) log_.info(what, {{"table", kName}, {"error", rows.error().message}});
   };
   // Each try of SPLIT or SCATTER does some more.
   const auto may_try_again = [&] {
@@ -158,12 +158,12 @@ void ProbeTable::found() {
   there_ = true;
   ++generation_;
   error_.clear();
-  log_->info("the probe's table exists table={}", kName);
+  log_.info("the probe's table exists", {{"table", kName}});
 }
 
 void ProbeTable::fail(const Error& error) {
   const auto text = "cannot create " + kName + ": " + error.message;
-  if (error_ != text) log_->warn("probe failed error={}", text);
+  if (error_ != text) log_.warn("probe failed", {{"error", text}});
   error_ = text;
   due_ = clock_.steady() + kRetry;
   run(Step::end);
@@ -176,8 +176,8 @@ void ProbeTable::check_gone(const Error& error, std::int64_t generation) {
   // one does not have.
   due_ = clock_.steady() + kRetry;
   error_ = "its table " + kName + " is missing and will be created again";
-  log_->warn("the probe's table is missing and will be created again table={} error={}", kName,
-             error.message);
+  log_.warn("the probe's table is missing and will be created again",
+            {{"table", kName}, {"error", error.message}});
 }
 
 SteadyTime ProbeTable::add_waits(std::vector<sql::AsyncSession::Wait>& waits) const {

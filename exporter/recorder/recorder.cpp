@@ -100,7 +100,8 @@ void Recorder::write_file(std::string bytes, std::optional<SegmentId> begun) {
   is_cut_ = disk_.is_late(kIoWaitMax);
   if (is_cut_) {
     files_->errors().Increment();
-    return log_->warn("the disk does not respond, recording in memory only dir={}", options_.dir);
+    return log_.warn("the disk does not respond, recording in memory only",
+                     {{"dir", options_.dir}});
   }
   disk_.post([this, &files = *files_, bytes = std::move(bytes), begun] {
     if (begun) files.begin(*begun);
@@ -209,7 +210,8 @@ std::string Recorder::text_of(const Wanted& segment) {
     std::unique_lock lock(mutex_);
     const bool is_news = newer_.insert(segment.path).second;
     lock.unlock();
-    if (is_news) log_->warn("a file of the recording is of a newer version path={}", segment.path);
+    if (is_news)
+      log_.warn("a file of the recording is of a newer version", {{"path", segment.path}});
     return {};
   }
   auto read = gunzip(*bytes, kAnswerMax);
@@ -223,7 +225,8 @@ void Recorder::note_damage(const std::string& path) {
   if (!damaged_.insert(path).second) return;
   lock.unlock();
   files_->damaged().Increment();
-  log_->warn("a file of the recording is damaged, and is read as far as it can be path={}", path);
+  log_.warn("a file of the recording is damaged, and is read as far as it can be",
+            {{"path", path}});
 }
 
 Error Recorder::too_large() {

@@ -91,7 +91,7 @@ void SegmentFiles::append(std::string_view bytes) {
     bytes.remove_prefix(count);
     sizes_[current_] += count;
     bytes_ += count;
-    if (std::exchange(failing_, false)) log_->info("recording to disk again dir={}", folder_);
+    if (std::exchange(failing_, false)) log_.info("recording to disk again", {{"dir", folder_}});
   }
 }
 
@@ -122,7 +122,8 @@ void SegmentFiles::remove_old(WallTime now, WallTime confirmed) {
     if ((bytes_ <= limits_.bytes && !is_old) || (file_ && id == current_)) return;
     const auto path = path_of(id);
     if (const auto bytes = read_file(path); bytes && is_newer_segment(*bytes)) {
-      log_->warn("a file of the recording is of a newer version, and is not removed path={}", path);
+      log_.warn("a file of the recording is of a newer version, and is not removed",
+                {{"path", path}});
     } else if (::unlink(path.c_str()) != 0 && errno != ENOENT) {
       return failed("remove");
     }
@@ -134,8 +135,8 @@ void SegmentFiles::remove_old(WallTime now, WallTime confirmed) {
 void SegmentFiles::failed(const char* what) {
   errors_.Increment();
   if (std::exchange(failing_, true)) return;
-  log_->warn("cannot record to disk, recording in memory only dir={} call={} error={}", folder_,
-             what, std::strerror(errno));
+  log_.warn("cannot record to disk, recording in memory only",
+            {{"dir", folder_}, {"call", what}, {"error", std::strerror(errno)}});
 }
 
 }  // namespace faultline::recorder

@@ -128,8 +128,8 @@ void Reports::shelve() {
       wakeup_.wait({}, std::chrono::steady_clock::now() + milliseconds{10});
     if (const std::lock_guard shelving(shelving_); shelf_.lacks(entry_of(report))) {
       shelf_.add(report, recording_of(report));
-      log_->info("report finished id={} state={} title={}", report.id, to_string(report.state),
-                 report.title);
+      log_.info("report finished",
+                {{"id", report.id}, {"state", to_string(report.state)}, {"title", report.title}});
     }
     lock.lock();
     finished_.erase(finished_.begin());

@@ -53,7 +53,7 @@ bool is_of_newer_version(const std::string& path) {
 }  // namespace
 
 Shelf::~Shelf() {
-  if (!flush()) log_->error("exiting with reports that could not be stored dir={}", folder_);
+  if (!flush()) log_.error("exiting with reports that could not be stored", {{"dir", folder_}});
 }
 
 void Shelf::add(const report::Report& report, std::string_view replay) {
@@ -154,11 +154,11 @@ bool Shelf::store_waiting() {
     if (stored) continue;
     all_stored = false;
     if (std::exchange(failing_, true)) continue;
-    log_->warn("cannot store a report, it waits in memory path={} error={}",
-               path_of(item.entry, kEnding), stored.error().message);
+    log_.warn("cannot store a report, it waits in memory",
+              {{"path", path_of(item.entry, kEnding)}, {"error", stored.error().message}});
   }
   if (all_stored && std::exchange(failing_, false)) {
-    log_->info("all reports are stored again dir={}", folder_);
+    log_.info("all reports are stored again", {{"dir", folder_}});
   }
   return all_stored;
 }
@@ -166,7 +166,8 @@ bool Shelf::store_waiting() {
 Status Shelf::store(Kept& item) {
   const auto path = path_of(item.entry, kEnding);
   if (is_of_newer_version(path)) {
-    log_->warn("a newer version has stored this report, its file is left as it is path={}", path);
+    log_.warn("a newer version has stored this report, its file is left as it is",
+              {{"path", path}});
   } else {
     const auto work = [this, path, bytes = item.bytes, replay = item.replay,
                        replay_path = path_of(item.entry, kReplayEnding)]() -> Status {
@@ -202,9 +203,9 @@ void Shelf::load() {
       const auto size = fs::file_size(path_of(item.entry, kReplayEnding), missing);
       item.replay_size = missing ? 0 : size;
     } else if (is_of_newer_version(path)) {
-      log_->warn("a report is of a newer version, and is left as it is path={}", path);
+      log_.warn("a report is of a newer version, and is left as it is", {{"path", path}});
     } else {
-      log_->warn("cannot read a report path={}", path);
+      log_.warn("cannot read a report", {{"path", path}});
     }
   }
   std::ranges::sort(kept_, {}, [](const Kept& item) { return name_of(item.entry); });
@@ -226,7 +227,7 @@ void Shelf::remove_old(bool unplanned) {
     const bool fits =
         files <= kFilesMax && replays <= kDiskMax && (!is_in_memory || bytes <= kMemoryMax);
     if (fits || files == 1) continue;
-    if (item->waits) log_->warn("dropping a report that cannot be stored id={}", item->entry.id);
+    if (item->waits) log_.warn("dropping a report that cannot be stored", {{"id", item->entry.id}});
     const auto remove = [path = path_of(item->entry, kEnding),
                          replay = path_of(item->entry, kReplayEnding)] {
       ::unlink(path.c_str());

@@ -42,8 +42,9 @@ Result<api::Reserved> Reservations::reserve(const ImpactBasis& basis,
   if (!answer || !answer->reservation) return answer;
   if (!saved) return not_stored(saved.error());
   if (replaces_one && request.replaces != request.id) {
-    log_->info("reservation ended id={} cause=replaced by={}", request.replaces,
-               answer->reservation.value_or(Reservation{}).id);
+    log_.info("reservation ended", {{"id", request.replaces},
+                                    {"cause", "replaced"},
+                                    {"by", answer->reservation.value_or(Reservation{}).id}});
   }
   return answer;
 }
@@ -103,7 +104,7 @@ Status Reservations::load() {
   disk_problem_ = room ? "" : room.error().message;
   if (!contents) {
     if (std::exchange(read_error_, contents.error().message) != contents.error().message)
-      log_->error("reservations cannot be read; no stop is approved error={}", read_error_);
+      log_.error("reservations cannot be read; no stop is approved", {{"error", read_error_}});
     return contents.error();
   }
   const auto before = stored_;
@@ -115,8 +116,8 @@ Status Reservations::load() {
   }
   for (const auto& record : stored_.changes_since(before).written) {
     if (!record.reservation.nodes.empty()) continue;
-    log_->error("a reservation cannot be read; no stop is approved until it ends id={}",
-                record.reservation.id);
+    log_.error("a reservation cannot be read; no stop is approved until it ends",
+               {{"id", record.reservation.id}});
   }
   read_at_ = began;
   read_error_.clear();
@@ -137,7 +138,7 @@ Status Reservations::change(const Edit& edit) {
   }
   const auto error = saved ? "" : saved.error().message;
   if (std::exchange(write_error_, error) != error && !saved)
-    log_->warn("reservations not stored error={}", error);
+    log_.warn("reservations not stored", {{"error", error}});
   return saved;
 }
 
@@ -199,7 +200,7 @@ void Reservations::follow_drains(const ImpactBasis& basis) {
 }
 
 void Reservations::end(const ReservationTable::Ending& ending) {
-  log_->info("reservation ended id={} cause={}", ending.record.reservation.id, ending.cause);
+  log_.info("reservation ended", {{"id", ending.record.reservation.id}, {"cause", ending.cause}});
   const std::scoped_lock lock{mutex_};
   ended_.push_back(ending.record);
   wanted_.ring();

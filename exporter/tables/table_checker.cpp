@@ -183,7 +183,7 @@ void TableChecker::take(Gateway& gateway, const Check& check, const sql::Answer&
 
 void TableChecker::note_result(Gateway& gateway, const Check& check, const std::string& error) {
   const auto now = wiring_.clock.now();
-  if (!health_.off.empty()) log_->info("source works again source=tables");
+  if (!health_.off.empty()) log_.info("source works again", {{"source", "tables"}});
   health_ = {.ok = true, .error = "", .gateway = {}, .read_at = now, .took_ms = health_.took_ms};
   const auto found = keys_.find(check.key);
   if (found == keys_.end()) return;
@@ -246,7 +246,8 @@ void TableChecker::note_obstacle(Gateway& gateway, const std::string& key,
   has_news_ = true;
   health_.ok = false;
   if (gateway.is_broken || !answer.was_sent) return;
-  if (health_.off.empty()) log_->warn("source is refused source=tables error={}", error.message);
+  if (health_.off.empty())
+    log_.warn("source is refused", {{"source", "tables"}, {"error", error.message}});
   health_.off = "the server refuses crdb_internal.lease_holder (" + error.message + ")";
 }
 

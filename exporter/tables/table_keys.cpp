@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <bit>
+#include <format>
 #include <functional>
 #include <set>
 #include <utility>
 
-#include "common/base/log.hpp"
 #include "common/base/text.hpp"
 #include "exporter/sources/leaseholders.hpp"
 
@@ -18,9 +18,9 @@ namespace {
 std::string encoded_id(std::int64_t id) {
   constexpr int kZero = 0x88;
   constexpr int kSmallMax = 109;
-  if (id <= kSmallMax) return fmt::format("{:02x}", kZero + id);
+  if (id <= kSmallMax) return std::format("{:02x}", kZero + id);
   const auto bytes = (std::bit_width(static_cast<std::uint64_t>(id)) + 7) / 8;
-  return fmt::format("{:02x}{:0{}x}", kZero + kSmallMax + bytes, id, 2 * bytes);
+  return std::format("{:02x}{:0{}x}", kZero + kSmallMax + bytes, id, 2 * bytes);
 }
 
 /// Returns the ids of the `named` tables, and lists the others in `choice`. SQL folds a name

@@ -118,7 +118,7 @@ void Hub::count_sent(std::size_t bytes) {
 
 void Hub::count_dropped(std::string_view why) {
   dropped_.Increment();
-  log_->warn("client dropped clients={} reason={}", client_count() - 1, why);
+  log_.warn("client dropped", {{"clients", client_count() - 1}, {"reason", why}});
 }
 
 void Hub::left() {

@@ -6,11 +6,11 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <format>
 #include <fstream>
 
 #include "common/base/files.hpp"
 #include "common/base/lock_file.hpp"
-#include "common/base/log.hpp"
 #include "simulator/cluster/codec.hpp"
 
 namespace faultline::sim::host {
@@ -39,7 +39,7 @@ std::string change_line(const Copy& copy, const Change& change) {
   using cluster::to_text;
   static const std::string kNoLease = to_text(cluster::Lease{});
   static const std::string kNoDescriptor = to_text(cluster::Descriptor{});
-  return fmt::format(R"({{"t":"change","range":{},"index":{},"promised":{{"round":{},"node":{}}},)"
+  return std::format(R"({{"t":"change","range":{},"index":{},"promised":{{"round":{},"node":{}}},)"
                      R"("accepted":{{"round":{},"node":{}}},"change":{{"sets_lease":{},"lease":{},)"
                      R"("sets_descriptor":{},"descriptor":{},"puts":{},"erases":{}}}}})"
                      "\n",

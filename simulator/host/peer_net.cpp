@@ -199,7 +199,7 @@ void PeerNet::pump() {
                            faults_.arrival(link->address, Way::out, previous, steady_now())});
     link->queued += link->queue.back().bytes.size();
     if (link->queued > kQueueBytesMax) {
-      log_->warn("peer does not read, closing the connection peer={}", link->address);
+      log_.warn("peer does not read, closing the connection", {{"peer", link->address}});
       lost(link, LinkState::connecting, false);
       continue;
     }
@@ -250,7 +250,7 @@ void PeerNet::connected(const std::shared_ptr<Link>& link) {
   link->queue.clear();
   link->queue.push_back({std::string{kPeerMagic}});
   link->queued = kPeerMagic.size();
-  log_->info("peer connected peer={}", link->address);
+  log_.info("peer connected", {{"peer", link->address}});
   engine_.with([&](cluster::Node& node) {
     node.link_changed(link->address, LinkState::up, cluster::wall_now());
     node.step(cluster::wall_now());
@@ -271,7 +271,7 @@ void PeerNet::watch(const std::shared_ptr<Link>& link) {
 }
 
 void PeerNet::lost(const std::shared_ptr<Link>& link, LinkState state, bool at_once) {
-  if (link->up) log_->info("peer disconnected peer={}", link->address);
+  if (link->up) log_.info("peer disconnected", {{"peer", link->address}});
   link->up = false;
   link->writing = false;
   link->queue.clear();
@@ -362,14 +362,14 @@ bool PeerNet::take_frames(const std::shared_ptr<Inbound>& inbound) {
     for (const char byte : rest.substr(0, kHeaderBytes))
       size = size << 8U | static_cast<unsigned char>(byte);
     if (size > cluster::kMessageBytesMax) {
-      log_->warn("a peer sent an oversized frame bytes={}", size);
+      log_.warn("a peer sent an oversized frame", {{"bytes", size}});
       return false;
     }
     if (rest.size() < kHeaderBytes + size) break;
     auto message = cluster::decode(rest.substr(kHeaderBytes, size));
     rest.remove_prefix(kHeaderBytes + size);
     if (!message) {
-      log_->warn("a peer sent a malformed message peer={}", inbound->from);
+      log_.warn("a peer sent a malformed message", {{"peer", inbound->from}});
       return false;
     }
     if (const auto* hello = std::get_if<cluster::Hello>(&*message)) greeted(inbound, *hello);

@@ -13,16 +13,11 @@
 #include "exporter/sources/containers.hpp"
 #include "exporter/sources/kv_tier.hpp"
 #include "tests/oracle/answers.hpp"
+#include "tests/unit/common/base/silent_logger.hpp"
 
 namespace faultline::oracle {
 
 namespace {
-
-Logger silent_logger() {
-  auto log = std::make_shared<spdlog::logger>("oracle");
-  log->set_level(spdlog::level::off);
-  return log;
-}
 
 /// v23.1 gets no yes without --catch-up.limit, so its operator gives one that no wait reaches. A
 /// history with a cut goes without, and so shows that the cut is not missed by default.

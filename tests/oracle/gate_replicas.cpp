@@ -3,6 +3,8 @@
 #include <chrono>
 #include <utility>
 
+#include "tests/unit/common/base/silent_logger.hpp"
+
 namespace faultline::oracle {
 
 namespace {
@@ -91,8 +93,7 @@ class GateReplicas::Replica final : public exporter::KubernetesView {
                      {way_, all_.clock_, seeds_of(all_.scenario_.cluster), nullptr, nullptr,
                       [](const auto&, const auto&) {},
                       std::make_shared<test::SharedStore>(all_.reservations_), 2}};
-  exporter::GateHistory history_{all_.clock_, "crdb", [](const auto&) {},
-                                 std::make_shared<spdlog::logger>("silent")};
+  exporter::GateHistory history_{all_.clock_, "crdb", [](const auto&) {}, silent_logger()};
 
  public:
   const int boot = all_.boots_;

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include <gtest/gtest.h>
-#include <spdlog/sinks/null_sink.h>
 
 #include "chaosd/experiments/experiment_service.hpp"
 #include "chaosd/http/request_bodies.hpp"
@@ -18,13 +17,9 @@
 #include "chaosd/planning/plan_desk.hpp"
 #include "tests/unit/chaosd/fake_world.hpp"
 #include "tests/unit/chaosd/temporary_folder.hpp"
+#include "tests/unit/common/base/silent_logger.hpp"
 
 namespace faultline::chaos {
-
-inline Logger silent_logger() {
-  return std::make_shared<spdlog::logger>("silent",
-                                          std::make_shared<spdlog::sinks::null_sink_mt>());
-}
 
 /// A request for a fault of any kind, with the parameters that it must have.
 inline FaultRequest request_for(FaultKind kind, const std::string& target,

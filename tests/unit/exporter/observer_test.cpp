@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/common/base/silent_logger.hpp"
 #include "tests/unit/exporter/toy_cluster.hpp"
 
 namespace faultline::observe {
@@ -45,7 +46,7 @@ struct ObserverTest : testing::Test {
                     roster,
                     board,
                     observer_clock,
-                    std::make_shared<spdlog::logger>("test")};
+                    silent_logger()};
 
   void watch(milliseconds duration) {
     for (; duration > milliseconds{0}; duration -= milliseconds{200}) {
@@ -91,9 +92,8 @@ int reads_while_copying(int ranges, bool is_watched,
   poll::Wakeup news;
   Observer::Wiring wiring{[&] { return cluster.readings; }, {}, {}, {&descriptors}};
   wiring.is_watched = [=] { return is_watched; };
-  Observer observer{
-      "b-1",  cluster.seeds, wiring,         news,
-      roster, board,         observer_clock, std::make_shared<spdlog::logger>("test")};
+  Observer observer{"b-1",  cluster.seeds, wiring,         news,
+                    roster, board,         observer_clock, silent_logger()};
   cluster.poll();
   observer.step();
   change(cluster);

@@ -5,12 +5,12 @@
 #include <atomic>
 
 #include <gmock/gmock.h>
-#include <spdlog/sinks/null_sink.h>
 #include <nlohmann/json.hpp>
 
 #include "chaosd/docker/docker_marks.hpp"
 #include "tests/unit/chaosd/deadline_in.hpp"
 #include "tests/unit/chaosd/docker/docker_fake_engine.hpp"
+#include "tests/unit/common/base/silent_logger.hpp"
 #include "tests/unit/common/net/loopback_socket.hpp"
 
 namespace faultline::chaos {
@@ -85,8 +85,7 @@ class SeveralEngines : public ::testing::Test {
   };
   /// As after a restart of chaosd with these flags.
   const Hosts& given(const std::vector<Address>& addresses) {
-    const Logger log =
-        std::make_shared<spdlog::logger>("silent", std::make_shared<spdlog::sinks::null_sink_mt>());
+    const Logger log = silent_logger();
     hosts_.reset();
     gates_.clear();
     options_.clear();

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include <gmock/gmock.h>
+#include <spdlog/logger.h>
 #include <spdlog/sinks/ostream_sink.h>
 
 #include "tests/unit/chaosd/deadline_in.hpp"
@@ -25,8 +26,8 @@ class Gate : public ::testing::Test {
   }
 
   std::ostringstream said;
-  HostGate gate{"eu", std::make_shared<spdlog::logger>(
-                          "test", std::make_shared<spdlog::sinks::ostream_sink_mt>(said))};
+  HostGate gate{"eu", Logger{std::make_shared<spdlog::logger>(
+                          "test", std::make_shared<spdlog::sinks::ostream_sink_mt>(said))}};
 };
 
 TEST_F(Gate, AHostThatAnswersIsAskedByAll) {
@@ -82,7 +83,7 @@ TEST_F(Gate, EachChangeIsOneLine) {
   gate.leave(Entry::free, kSilent);
   const std::string text = said.str();
   EXPECT_EQ(std::count(text.begin(), text.end(), '\n'), 2) << text;
-  EXPECT_THAT(text, HasSubstr("Docker host does not respond host=eu error=no response"));
+  EXPECT_THAT(text, HasSubstr(R"(msg="Docker host does not respond" host=eu error="no response")"));
 }
 
 }  // namespace

@@ -3,7 +3,10 @@
 #include <deque>
 
 #include <gtest/gtest.h>
+#include <spdlog/logger.h>
 #include <spdlog/sinks/ostream_sink.h>
+
+#include "tests/unit/common/base/silent_logger.hpp"
 
 namespace faultline::poll {
 namespace {
@@ -53,8 +56,8 @@ struct PollerTest : testing::Test {
                      observer_clock,
                      kCadence,
                      [this] { ++rung; },
-                     std::make_shared<spdlog::logger>(
-                         "test", std::make_shared<spdlog::sinks::ostream_sink_st>(lines))};
+                     Logger{std::make_shared<spdlog::logger>(
+                         "test", std::make_shared<spdlog::sinks::ostream_sink_st>(lines))}};
   Error failure{ErrorCode::timeout, "no answer"};
 };
 
@@ -152,7 +155,7 @@ TEST(PollerNews, AtRestOnlyAChangeRings) {
                        observer_clock,
                        {milliseconds{1}, milliseconds{1}, milliseconds{1}},
                        [&] { ++rung; },
-                       std::make_shared<spdlog::logger>("test")};
+                       silent_logger()};
   std::vector<int> after_each;
   while (source.values.size() > 1) {
     poller.step();
@@ -188,8 +191,7 @@ TEST_F(PollerTest, AReadLongerThanItsPauseIsFollowedByABreath) {
 TEST_F(PollerTest, ALongPollIsRepeatedAtOnceUnlessItEndedEarly) {
   auto cadence = kCadence;
   cadence.is_long_poll = true;
-  Poller<int> waiting{"x",     source, observer_clock,
-                      cadence, {},     std::make_shared<spdlog::logger>("test")};
+  Poller<int> waiting{"x", source, observer_clock, cadence, {}, silent_logger()};
   source.answers = {7, 8};
   source.takes = milliseconds{5000};
   const auto due = waiting.step();
@@ -269,7 +271,7 @@ TEST(PollerThread, EndsWhileItWaits) {
                      observer_clock,
                      {std::chrono::hours{1}, std::chrono::hours{1}, milliseconds{10}},
                      [&] { read.ring(); },
-                     std::make_shared<spdlog::logger>("test")};
+                     silent_logger()};
   poller.start();
   const std::stop_source never;
   EXPECT_EQ(read.wait(never.get_token(), SteadyTime::max()), Wakeup::By::ring);

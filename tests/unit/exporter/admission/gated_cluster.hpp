@@ -12,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "exporter/admission/eviction_gate.hpp"
+#include "tests/unit/common/base/silent_logger.hpp"
 #include "tests/unit/exporter/reservations/shared_store.hpp"
 #include "tests/unit/exporter/safety/asked_cluster.hpp"
 
@@ -157,7 +158,7 @@ class GatedCluster : public testing::Test,
   std::string sentence;
   std::vector<DelayedStop> shown;
   exporter::GateHistory history{*this, "crdb", [this](auto stops) { shown = std::move(stops); },
-                                std::make_shared<spdlog::logger>("silent")};
+                                silent_logger()};
 
  private:
   void list_pods() {
@@ -172,7 +173,7 @@ class GatedCluster : public testing::Test,
   }
 
   poll::Reading<exporter::PodList> listed_;
-  Logger silent_ = std::make_shared<spdlog::logger>("silent");
+  Logger silent_ = silent_logger();
   observe::SnapshotBoard board_;
   std::unique_ptr<questions::Reservations> reservations_;
   std::unique_ptr<exporter::EvictionGate> gate_;

@@ -9,6 +9,7 @@
 
 #include "common/base/text.hpp"
 #include "exporter/reservations/reservation_files.hpp"
+#include "tests/unit/common/base/silent_logger.hpp"
 #include "tests/unit/exporter/reservations/shared_store.hpp"
 #include "tests/unit/exporter/safety/asked_cluster.hpp"
 
@@ -63,7 +64,7 @@ class Reserving : public testing::Test, public Clock {
   AskedCluster cluster;
   milliseconds clock_step{0};
   std::string folder = testing::TempDir() + "reservations-XXXXXX";
-  Logger silent = std::make_shared<spdlog::logger>("silent");
+  Logger silent = silent_logger();
   std::optional<questions::Reservations> all;
 };
 

@@ -1,10 +1,12 @@
 #include "exporter/sql/access.hpp"
 
+#include <concepts>
 #include <fstream>
 #include <sstream>
 
 #include <gmock/gmock.h>
 
+#include "common/base/log.hpp"
 #include "common/base/secret.hpp"
 #include "exporter/sql/dialect.hpp"
 #include "exporter/sql/pqxx_session.hpp"
@@ -230,7 +232,7 @@ TEST(Secrets, PrintAsNothingButTheirLabel) {
   std::ostringstream text;
   text << secret;
   EXPECT_EQ(text.str(), "[secret]");
-  EXPECT_EQ(fmt::format("token={}", secret), "token=[secret]");
+  static_assert(!std::constructible_from<LogField, const char*, Secret>);
   EXPECT_EQ(secret.redact("no hunter2, hunter2hunter2!"), "no [secret], [secret][secret]!");
   EXPECT_EQ(Secret{}.redact("as it is"), "as it is");
   EXPECT_EQ(testing::PrintToString(secret), "[secret]");
