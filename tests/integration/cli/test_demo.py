@@ -232,7 +232,7 @@ def test_a_busy_port_is_one_clear_sentence(launch, flag):
     assert port_is_free(demo.ports["chaosd-port"]) and list(demo.temporary.iterdir()) == []
 
 
-def test_what_is_missing_or_wrong_is_one_clear_sentence(launch, front, tmp_path):
+def test_what_is_missing_or_wrong_is_one_clear_sentence(launch, tmp_path):
     def sentence(demo, *more, code=1):
         done = demo.run(*demo.argv, *more)
         assert done.returncode == code, done
@@ -240,7 +240,8 @@ def test_what_is_missing_or_wrong_is_one_clear_sentence(launch, front, tmp_path)
         return line
 
     assert "index.html is missing: `make demo`" in sentence(launch(page=tmp_path / "nowhere"))
-    assert "make demo" in sentence(front, f"--build={tmp_path}")
+    unbuilt = launch(program=[ROOT / "tools/demo"], FAULTLINE_BUILD=tmp_path)
+    assert "make demo" in sentence(unbuilt)
     assert "caddy is missing" in sentence(launch(PATH="/nowhere"))
     assert "crdb-1 ended with exit code 2: " in sentence(launch(CRDBSIM_PROFILE="1.0"))
     assert "use a number from 3 to 15" in sentence(launch(), "--nodes=0", code=2)
