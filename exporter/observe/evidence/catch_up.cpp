@@ -159,7 +159,7 @@ void CatchUpWatch::describe(const Presence& presence, const CatchUpLimits& limit
   shown_ = {};
   shown_.state = is_known ? CatchUpState::caught_up : CatchUpState::unknown;
   if (is_first_look_ && saw_signs_)
-    shown_ = {.state = CatchUpState::checking, .sentence = words_of({first_look})};
+    shown_ = {CatchUpState::checking, {}, words_of({first_look}), {}, {}};
   if (waits_.empty()) return;
 
   ObserverTime since;
