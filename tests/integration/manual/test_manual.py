@@ -104,7 +104,7 @@ def test_code_and_configuration_name_only_pages_that_exist():
 
 
 def test_every_link_that_the_product_prints_works():
-    programs = text_of("*.cpp", "*.hpp", "dashboard/src", ":!tests")
+    programs = text_of("*.cpp", "*.hpp", "*.def", "dashboard/src", ":!tests")
     files = text_of("packaging/helm/templates", "prometheus/rules", "grafana/dashboards")
     text = re.sub(r"^\s*(//|#).*", "", f"{programs}\n{files}", flags=re.M)
     printed = set(PAGE.findall(text.replace("{{ $externalLabels.runbooks }}", "docs/runbooks")))
@@ -151,7 +151,7 @@ def test_every_route_and_parameter_of_the_exporter_is_named():
 @pytest.fixture(scope="module")
 def sources():
     """For each file its strings, those that follow each other as one."""
-    files = tracked("*.cpp", "*.hpp", ":!tests", ":!bench")
+    files = tracked("*.cpp", "*.hpp", "*.def", ":!tests", ":!bench")
     return [re.sub(r'"\s*\n\s*"', "", path.read_text()) for path in files]
 
 
