@@ -8,6 +8,7 @@
 
 #include "common/cluster/node_history.hpp"
 #include "common/cluster/node_status.hpp"
+#include "common/cluster/timings.hpp"
 #include "judge/advice/next_action.hpp"
 #include "judge/clients/all_clients.hpp"
 #include "judge/clients/node_clients.hpp"

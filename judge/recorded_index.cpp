@@ -5,6 +5,7 @@
 
 #include "common/base/text.hpp"
 #include "common/recording/recording.hpp"
+#include "common/wire/json_write.hpp"
 #include "common/wire/snapshot_diff.hpp"
 #include "common/wire/snapshot_read.hpp"
 
