@@ -22,7 +22,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 execute_process(COMMAND dpkg --print-architecture OUTPUT_VARIABLE architecture OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
 
-# A program of a package takes libstdc++ from a folder of that package. No other installation has that folder.
+# A program of a package takes GCC's libraries from a folder of that package. No other installation has that folder.
 function(_find_libraries_in target folder)
   set_target_properties(${target} PROPERTIES INSTALL_RPATH $ORIGIN/${folder}/gcc BUILD_WITH_INSTALL_RPATH ON)
 endfunction()

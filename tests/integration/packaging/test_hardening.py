@@ -29,7 +29,7 @@ def test_every_program_in_the_packages_has_every_protection(tmp_path):
         subprocess.run(["dpkg-deb", "--extract", package, tmp_path / "root"], check=True)
     files = [path for path in (tmp_path / "root").rglob("*") if path.is_file()]
     binaries = [path for path in files if path.read_bytes().startswith(b"\x7fELF")]
-    programs = [path for path in binaries if path.name != "libstdc++.so.6"]  # We do not compile it.
+    programs = [path for path in binaries if path.parent.name != "gcc"]  # We do not compile those.
     assert {path.name: lacking(path) for path in programs} == {name: [] for name in SHIPPED}
 
 
