@@ -97,6 +97,8 @@ def always(looks):
             if not verdict[name]["valid"] and verdict[name]["ranges_unavailable"] is not None:
                 wrong.setdefault(f"{name} is not valid and has a number", look.at)
         known = [verdict[name]["ranges_unavailable"] for name in OPINIONS if verdict[name]["valid"]]
+        if verdict["state"] == "settling":  # No opinion can decide what the rule leaves open.
+            known = []
         if look.state["ranges_unavailable"] != (max(known) if known else None):
             wrong.setdefault("ranges_unavailable is not the worst of the valid opinions", look.at)
         if look.metrics is None:

@@ -104,8 +104,8 @@ def test_the_shipped_rules_pass_the_shipped_drill(launch: Any, tmp_path: pathlib
     assert "The cluster's size matters to FaultlineQuorumAtRisk," in report["alerts"]["text"]
     assert re.match(r"Killing n\d and then losing two nodes ", report["title"]), report["title"]
     [entry] = get(demo.url + "/api/v1/reports").json["reports"]
-    if not report.get("unseen"):  # Otherwise it is not known that the first step was survived.
-        assert re.match(r"The cluster survived the loss of .*, but not the loss", entry["headline"])
+    if not report.get("unseen"):  # Otherwise it is not known which step did the harm.
+        assert re.match(r"The loss of nodes n\d and n\d did harm that this", entry["headline"])
 
 
 def test_a_result_names_its_size_and_depends_only_on_rules_that_could_decide_it(

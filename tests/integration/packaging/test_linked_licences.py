@@ -23,7 +23,7 @@ ALLOWED = {
     "PostgreSQL": "pq",
     "Zlib": "z",
     "LGPL-2.1": "c dl m resolv crypt nl nl-route keyutils tasn1 gnutls rtmp",
-    "LGPL-3.0-or-later": "gmp nettle hogweed idn2 unistring",
+    "LGPL-3.0-or-later": "gmp nettle hogweed idn idn2 unistring",
     "GPL-3.0-or-later with the GCC Runtime Library Exception": "stdc++ gcc_s atomic",
 }
 REFUSED = {"GPL-2.0-only": "nftables xtables", "GPL-2.0-or-later": "nftnl"}
