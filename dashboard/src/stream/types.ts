@@ -217,7 +217,7 @@ export interface Snapshot {
    */
   ranges_total: number | null;
   /**
-   * Ranges without quorum: the highest count of all valid counting methods. null: unknown.
+   * Ranges without quorum: the highest count of all valid counting methods. null: unknown, as it is while the state is settling.
    */
   ranges_unavailable: number | null;
   /**
