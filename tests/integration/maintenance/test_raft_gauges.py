@@ -85,16 +85,16 @@ def test_after_a_restart_neither_entries_nor_a_snapshot_get_a_yes_and_writes_may
     assert f"\nfaultline_ranges_may_stall {ranges}\n" in shows(cluster, "writes may stall")
 
 
-def test_a_backlog_that_stays_level_gets_a_yes_that_names_it(cluster):
+def test_only_the_operators_limit_gets_a_backlog_a_yes_which_names_it(cluster, tmp_path):
     for node in cluster.nodes:
         node.relay.gauges = {"raftlog_behind": 20000 if node.id == 3 else 0}
     says(cluster, "20,000 Raft log entries", "can-i", "stop", "n2")
-    picture.state_when(
-        cluster.exporter, lambda s: s["verdict"]["state"] == "available", 300, "it is usual"
-    )
-    text = run(
-        "can-i", "stop", "n2", "--wait=50s", "--stable=0s", f"--exporter={cluster.exporter.url}"
-    )
+    (tmp_path / "limited").mkdir()
+    # The rest of the backlog is within the allowance for the cluster's size.
+    address, limit = cluster.node(1).address, "--catch-up.backlog=19980"
+    with exporter_of(address, tmp_path / "limited", limit) as limited:
+        picture.state_when(limited, lambda s: s["verdict"]["state"] == "available", 90, limit)
+        text = run("can-i", "stop", "n2", "--wait=50s", "--stable=0s", f"--exporter={limited.url}")
     assert "a backlog of 20,000 Raft log entries" in text
 
 
@@ -104,7 +104,7 @@ def test_stuck_writes_name_their_node_and_only_the_operators_limit_gets_a_yes(cl
         "requests_slow_raft": 4,
         "kv_replica_circuit_breaker_num_tripped_replicas": 2,
     }
-    metrics = shows(cluster, f"Degraded: writes are stuck on n{third.id}")
+    metrics = shows(cluster, f"Writes are stuck on n{third.id}")
     assert f'faultline_node_writes_stuck{{node_id="{third.id}"}} 1' in metrics
     says(cluster, f"n{third.id} reports stuck writes", "can-i", "stop", first.address)
 
