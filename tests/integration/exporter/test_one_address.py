@@ -126,7 +126,7 @@ def test_an_exporter_behind_a_load_balancer_finds_the_cluster_available(hidden, 
             )
         finally:
             exporter.stop()
-    assert "cannot connect to n1, n2, n3 from here" in state["verdict"]["sentence"]
+    assert "cannot connect to n1, n2 and n3 from here" in state["verdict"]["sentence"]
 
 
 def test_the_probe_writes_through_haproxy_if_no_node_can_be_dialled(hidden, tmp_path):
