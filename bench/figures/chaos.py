@@ -1,6 +1,7 @@
 """What chaosd adds to a fault, on a real Engine: a kill against the Engine's own call."""
 
 import contextlib
+import ctypes
 import http.client
 import json
 import os
@@ -74,7 +75,8 @@ def stand(build, host):
 
 def until_gone(engine, name, kill):
     """Seconds from the call to the end of the container's process; `kill` returns what is to be done after."""
-    process = os.pidfd_open(engine.ask("GET", f"/containers/{name}/json")["State"]["Pid"])
+    # Not every build of Python has os.pidfd_open.
+    process = ctypes.CDLL(None).pidfd_open(engine.ask("GET", f"/containers/{name}/json")["State"]["Pid"], 0)
     try:
         with ThreadPoolExecutor(1) as aside:  # The Engine answers only long after the process is gone.
             began = time.perf_counter()
