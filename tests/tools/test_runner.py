@@ -16,11 +16,12 @@ PROJECT = """
 cmake_minimum_required(VERSION 3.22)
 project(small CXX)
 enable_testing()
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_UNITY_BUILD OFF)
-add_library(test_main tests/support/test_main.cpp)
+add_library(test_main tests/support/test_main.cpp common/metrics/registry.cpp)
+target_include_directories(test_main PRIVATE .)
 add_executable(reads_answer answer_test.cpp)
-target_link_libraries(reads_answer test_main gmock gtest)
+target_link_libraries(reads_answer test_main gmock gtest prometheus-cpp-core)
 add_custom_target(quick_tests DEPENDS reads_answer)
 add_custom_target(tests_of_judge)
 add_test(NAME reads_answer COMMAND reads_answer answer_test.cpp WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
@@ -66,7 +67,7 @@ TEST(Answer, IsYes) {
 def project(tmp_path_factory):
     folder = tmp_path_factory.mktemp("project")
     shutil.copytree(ROOT / "tools", folder / "tools")
-    for name in ("tests/tiers", "tests/support"):
+    for name in ("tests/tiers", "tests/support", "common"):
         shutil.copytree(ROOT / name, folder / name)
     tiers = folder / "tests/tiers/CMakeLists.txt"
     tiers.write_text("".join(tiers.read_text().partition("include(steps.cmake)")[:2]) + STEPS)
