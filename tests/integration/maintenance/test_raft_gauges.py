@@ -85,7 +85,7 @@ def test_after_a_restart_neither_entries_nor_a_snapshot_get_a_yes_and_writes_may
     assert f"\nfaultline_ranges_may_stall {ranges}\n" in shows(cluster, "writes may stall")
 
 
-def test_only_the_operators_limit_gets_a_backlog_a_yes_which_names_it(cluster, tmp_path):
+def test_a_steady_backlog_is_approved_only_under_a_higher_limit(cluster, tmp_path):
     for node in cluster.nodes:
         node.relay.gauges = {"raftlog_behind": 20000 if node.id == 3 else 0}
     says(cluster, "20,000 Raft log entries", "can-i", "stop", "n2")
