@@ -12,7 +12,7 @@ install:       ; @tools/install
 ## make check          run the linters and the unit tests of the parts with uncommitted changes
 check:         ; @tools/test --only rules unit changed-page
 ## make test           run all unit tests and one journey in a browser
-test:          ; @exec tools/container --for test 'exec tools/test quick'
+test:          ; @exec tools/container --for test 'exec tools/test quick$(WITH_TIER:%=,%)'
 ## make lint           run the linters and the type checkers
 lint:          ; @tools/install_deps build test && tools/lint
 ## make kubernetes     run the tests with real pods (needs root)
