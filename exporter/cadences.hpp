@@ -11,15 +11,22 @@ namespace faultline::exporter {
 inline constexpr poll::Cadence kProcess{.rest = milliseconds{2000},
                                         .fast = milliseconds{200},
                                         .budget = milliseconds{1200},
-                                        .unwatched = milliseconds{3500}};
-inline constexpr poll::Cadence kMetrics{milliseconds{10'000}, milliseconds{2000},
-                                        milliseconds{1800}};
+                                        .unwatched = milliseconds{3500},
+                                        .grows_with_nodes = true};
+inline constexpr poll::Cadence kMetrics{.rest = milliseconds{10'000},
+                                        .fast = milliseconds{2000},
+                                        .budget = milliseconds{1800},
+                                        .grows_with_nodes = true};
 inline constexpr poll::Cadence kGossip{.rest = milliseconds{3000},
                                        .fast = milliseconds{200},
                                        .budget = milliseconds{9000},
-                                       .unwatched = milliseconds{7000}};
+                                       .unwatched = milliseconds{7000},
+                                       .grows_with_nodes = true};
 // Reads liveness from a second node. At rest, that reading only has to be fresh enough to count.
-inline constexpr poll::Cadence kWitness{milliseconds{8000}, milliseconds{200}, milliseconds{9000}};
+inline constexpr poll::Cadence kWitness{.rest = milliseconds{8000},
+                                        .fast = milliseconds{200},
+                                        .budget = milliseconds{9000},
+                                        .grows_with_nodes = true};
 inline constexpr poll::Cadence kPlacement{milliseconds{60'000}, milliseconds{10'000},
                                           milliseconds{10'000}, milliseconds{2000}};
 // These are the pauses after a failure. After a good read, ZonesSource asks for a longer one.
@@ -36,7 +43,8 @@ inline constexpr poll::Cadence kKvStatus{.rest = milliseconds{15'000},
                                          .fast = milliseconds{500},
                                          .budget = milliseconds{5000},
                                          .retry = milliseconds{2000},
-                                         .unwatched = milliseconds{30'000}};
+                                         .unwatched = milliseconds{30'000},
+                                         .grows_with_nodes = true};
 inline constexpr poll::Cadence kAlerts{milliseconds{12'000}, milliseconds{1000},
                                        milliseconds{10'000}};
 

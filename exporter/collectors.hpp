@@ -33,6 +33,7 @@ struct CollectorLinks {
   poll::Wakeup& news;                         ///< Rung after each read.
   std::string logs;                           ///< Begins the names of the loggers.
   std::function<bool()> is_unwatched;         ///< Whether the cluster is calm and unobserved.
+  std::function<std::int64_t()> count_nodes;  ///< The size of the cluster, as far as it is known.
   std::vector<class AnyCollector*> all = {};  ///< Each adds itself.
 };
 
@@ -59,7 +60,7 @@ class Collector final : public AnyCollector {
         name_(thread.empty() ? name : thread),
         poller_(
             name_, source, links.clock, cadence, [&news = links.news] { news.ring(); },
-            make_logger(links.logs + "." + name), links.is_unwatched) {
+            make_logger(links.logs + "." + name), links.is_unwatched, links.count_nodes) {
     links.all.push_back(this);
     if (auto* transport = links.shared.transport)
       poller_.report_steps([=, this](SteadyTime began) { transport->read_ended(name_, began); });
@@ -99,8 +100,12 @@ struct Collectors {
   const CollectorConfig& collect = shared.collect;
   sources::Audience audience{clock.steady()};
   std::atomic<bool> is_calm{false};
-  CollectorLinks links{shared, observer_clock, news, logs,
-                       [this] { return is_calm && !audience.is_there(clock.steady()); }};
+  CollectorLinks links{shared,
+                       observer_clock,
+                       news,
+                       logs,
+                       [this] { return is_calm && !audience.is_there(clock.steady()); },
+                       [this] { return std::ssize(roster.members()); }};
   poll::Wakeup stop{};  ///< Ends SQL statements and the long poll.
   sql::SystemCluster system_cluster{};
   sql::OpenConnections connections{clock};

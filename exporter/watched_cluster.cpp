@@ -137,9 +137,13 @@ void WatchedCluster::read_again(const questions::ImpactQuestion& question) {
   if (!collectors_->audience.is_there(now)) collectors_->metrics.pace().hurry();
   collectors_->audience.watch(now);
   const auto hurried_at = collectors_->hurried_at.load();
-  if (now < hurried_at + (asked > hurried_at ? kHurryForNew : kHurryForWaiting)) return;
+  const bool is_new = asked > hurried_at;
+  if (now < hurried_at + (is_new ? kHurryForNew : kHurryForWaiting)) return;
   collectors_->hurried_at = now;
-  collectors_->process.pace().hurry();
+  // This asks every node, so in a large cluster a question waits for the usual reads after the
+  // first.
+  if (is_new || collectors_->links.count_nodes() <= poll::kNodesAtFullPace)
+    collectors_->process.pace().hurry();
   collectors_->gossip.pace().hurry();
   collectors_->witness.pace().hurry();
   if (!basis) return;

@@ -85,8 +85,20 @@ struct Cadence {
   /// A long read has cost the peer nothing, so the next follows at once.
   bool is_long_poll = false;
   milliseconds unwatched =
-      milliseconds{0};  ///< In place of `rest` while nobody watches, if longer.
+      milliseconds{0};            ///< In place of `rest` while nobody watches, if longer.
+  bool grows_with_nodes = false;  ///< Whether a read costs more with each node of the cluster.
 };
+
+/// Up to this many nodes, every source keeps its `fast` interval.
+inline constexpr std::int64_t kNodesAtFullPace = 20;
+
+/// Returns the cadence for a cluster of that size. A `fast` interval grows as the cost of a read
+/// does, so that the work in a second stays the same, but never beyond the interval at rest.
+[[nodiscard]] inline Cadence for_nodes(Cadence cadence, std::int64_t nodes) {
+  if (cadence.grows_with_nodes && nodes > kNodesAtFullPace)
+    cadence.fast = std::min(cadence.rest, cadence.fast * nodes / kNodesAtFullPace);
+  return cadence;
+}
 
 /// While nobody watches, reads begin at multiples of this time, so that the machine wakes once for
 /// all of them. A read moves to the tick before it is due, unless that adds over 5 % more reads.
@@ -127,15 +139,17 @@ class Poller final : public Pace {
 
   /// All references outlive this. `on_reading` is called after each read that has news or was
   /// hurried, and while fast after each, on the reading thread. It must return at once.
-  /// `is_unwatched`: nothing happens and nobody watches.
+  /// `is_unwatched`: nothing happens and nobody watches. `count_nodes`: the size of the cluster.
   Poller(std::string name, Source<Part>& source, const ObserverClock& clock, Cadence cadence,
-         OnReading on_reading, Logger log, std::function<bool()> is_unwatched = {})
+         OnReading on_reading, Logger log, std::function<bool()> is_unwatched = {},
+         std::function<std::int64_t()> count_nodes = {})
       : name_(std::move(name)),
         source_(source),
         clock_(clock),
         cadence_(cadence),
         on_reading_(std::move(on_reading)),
         is_unwatched_(std::move(is_unwatched)),
+        count_nodes_(std::move(count_nodes)),
         log_(std::move(log)),
         random_(std::hash<std::string>{}(name_)) {}
 
@@ -186,8 +200,9 @@ class Poller final : public Pace {
     if (on_step_) on_step_(now);
     const double jitter = std::uniform_real_distribution<double>{-1.0, 1.0}(random_);
     const bool is_slow = ok && !fast_.load() && is_unwatched_ && is_unwatched_();
+    const auto cadence = count_nodes_ ? for_nodes(cadence_, count_nodes_()) : cadence_;
     const auto pause =
-        std::max({pause_after(cadence_, fast_.load(), failures_, jitter), source_.pause_least(),
+        std::max({pause_after(cadence, fast_.load(), failures_, jitter), source_.pause_least(),
                   is_slow ? cadence_.unwatched : milliseconds{0}});
     // After a good read the interval counts from its start. A failed one may have taken all of its
     // budget: then the peer gets the whole pause.
@@ -265,6 +280,7 @@ class Poller final : public Pace {
   const Cadence cadence_;
   const OnReading on_reading_;
   const std::function<bool()> is_unwatched_;
+  const std::function<std::int64_t()> count_nodes_;
   const Logger log_;
   std::function<void(SteadyTime)> on_step_;
   std::stop_token stop_;  // The reading thread's own, as are the next five.

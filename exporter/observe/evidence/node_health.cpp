@@ -34,7 +34,7 @@ bool has_full_store(const NodeView& node, const Readings& readings) {
   }
   const auto* placement = last_good(readings.placement);
   return placement != nullptr && std::ranges::any_of(placement->space, [&](const auto& store) {
-           return value_at(placement->stores, store.first) == node.id && is_full(store.second);
+           return is_full(store.second) && value_at(placement->stores, store.first) == node.id;
          });
 }
 

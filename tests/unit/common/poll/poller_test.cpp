@@ -250,6 +250,24 @@ TEST(Cadence, FailuresBackOffToTwiceTheRestAndNeverBeyond) {
   EXPECT_EQ(pause_after(kLongPoll, false, 9, 0.0), milliseconds{500});
 }
 
+TEST_F(PollerTest, TheFastIntervalGrowsWithTheClusterUpToTheIntervalAtRest) {
+  const auto pause_with = [&](std::int64_t nodes, bool grows) {
+    auto cadence = kCadence;
+    cadence.grows_with_nodes = grows;
+    Poller<int> sized{"process",       source, observer_clock,       cadence, {},
+                      silent_logger(), {},     [=] { return nodes; }};
+    sized.set_fast(true);
+    source.answers = {1};
+    const auto began = clock.steady();
+    return sized.step() - began;
+  };
+  EXPECT_EQ(pause_with(0, true), kCadence.fast);
+  EXPECT_EQ(pause_with(20, true), kCadence.fast);
+  EXPECT_EQ(pause_with(50, true), milliseconds{500});
+  EXPECT_EQ(pause_with(1000, true), kCadence.rest);
+  EXPECT_EQ(pause_with(1000, false), kCadence.fast);
+}
+
 TEST(WakeupTest, ARingBeforeTheWaitIsNotLost) {
   Wakeup bell;
   const std::stop_source stop;
