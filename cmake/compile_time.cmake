@@ -1,13 +1,6 @@
 # What makes builds by Clang quicker (docs/development/decisions/0012-compile-less.md). GCC gets no precompiled header, because it gains little.
 
 option(FAULTLINE_SHARED_CODE "Compile cmake/shared_code.hpp once for all targets (Clang)" OFF)
-# Off for users, because filling the cache slows a first start down.
-option(FAULTLINE_SHARED_CACHE "With shared code and Ninja: share objects between checkouts (ccache)" $ENV{FAULTLINE_SHARED_CACHE})
-# cached_compiler makes paths relative to the top of the build folder, but Make compiles in its subfolders.
-if(NOT CMAKE_GENERATOR MATCHES "Ninja")
-  set(FAULTLINE_SHARED_CACHE OFF)
-endif()
-set(FAULTLINE_SOURCE_DIR ${PROJECT_SOURCE_DIR})
 
 # An upgraded package gives its headers the time of its own build, so Ninja misses the change, and Clang then refuses the
 # precompiled header. This file changes with the versions of those packages.
@@ -24,9 +17,6 @@ function(_faultline_precompile name header)
   _faultline_rules(${name})
   set_source_files_properties(${PROJECT_BINARY_DIR}/CMakeFiles/${name}.dir/cmake_pch.hxx.cxx PROPERTIES OBJECT_DEPENDS ${header_versions})
   target_compile_options(${name} PRIVATE -Xclang -fno-pch-timestamp ${ARGN})
-  if(FAULTLINE_SHARED_CODE AND FAULTLINE_SHARED_CACHE)  # The key has only the source of the topmost header.
-    target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/shared_code.hpp)
-  endif()
   target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/${header})
   target_link_libraries(${name} PRIVATE nlohmann_json::nlohmann_json spdlog::spdlog Threads::Threads)
   if(header STREQUAL "precompiled.hpp")
@@ -37,14 +27,8 @@ endfunction()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/precompiled.cpp CONTENT "// Carries the precompiled header.\n")
   if(FAULTLINE_SHARED_CODE)
-    if(FAULTLINE_SHARED_CACHE)
-      set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_CURRENT_LIST_DIR}/cached_compiler)
-      # No object may name its checkout. So tests find their data from the folder they run in.
-      add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=)
-      set(FAULTLINE_SOURCE_DIR /proc/self/cwd)
-    endif()
-    # Huge pages for the compiler's heap.
-    list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
+    # Huge pages for the compiler's heap. This replaces ccache, which would only slow a first start down.
+    set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
     # The functions of this header go into the target's object file, and no other file compiles them.
     _faultline_precompile(faultline_shared_code shared_code.hpp -fpch-codegen "SHELL:-Xclang -building-pch-with-obj")
     # Some that nothing calls refer to symbols that libstdc++ does not export.

@@ -63,7 +63,6 @@ jobs:
           echo "FAULTLINE_REAL_PAGE=$RUNNER_TEMP/page.gz" >>"$GITHUB_ENV"
       - run: tools/install_deps demo build test && tools/test ${{ matrix.tier }}
         env:
-          FAULTLINE_SHARED_CACHE: "ON"
           FAULTLINE_WERROR: "ON"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
