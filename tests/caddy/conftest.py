@@ -10,7 +10,7 @@ import pytest
 import websockets
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path[:0] = [str(ROOT / "tools"), str(ROOT / "tests/support")]
+sys.path[:0] = [str(ROOT / "tests/support")]
 
 from cluster import free_ports  # noqa: E402
 from local.processes import Process, port_is_free, wait_until  # noqa: E402

@@ -15,7 +15,7 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tools"), str(ROOT / "tests/support")]
+sys.path[:0] = [str(ROOT / "tests/support")]
 os.environ["FAULTLINE_BUILD"] = sys.argv[1]
 
 from cluster import BIN, HOST, free_ports, ports_in_a_row  # noqa: E402

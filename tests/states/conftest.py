@@ -10,7 +10,7 @@ from concurrent.futures import CancelledError, ThreadPoolExecutor
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path[:0] = [str(ROOT / "tools"), str(ROOT / "tests/support"), str(ROOT / "tests/states")]
+sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "tests/states")]
 
 from cell import Cell  # noqa: E402
 from server import BIN, either, is_simulated, release  # noqa: E402

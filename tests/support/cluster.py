@@ -10,7 +10,7 @@ import threading
 import time
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent.parent / "tools"), str(HERE)]
+sys.path.insert(0, str(HERE))
 
 import wire  # noqa: E402
 from local import parts  # noqa: E402

@@ -2,7 +2,7 @@
 
 set(pytest ${root}/tools/python -m pytest -q -rsfE --durations=10 -p no:cacheprovider)
 execute_process(COMMAND nproc OUTPUT_VARIABLE cores OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
-execute_process(COMMAND ${root}/tools/local/compilers OUTPUT_VARIABLE compilers OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+execute_process(COMMAND ${root}/tools/compilers OUTPUT_VARIABLE compilers OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
 # The options with which a step configures a preset. FAULTLINE_WERROR=ON makes warnings errors.
 set(with_tests "-DFAULTLINE_TESTS=ON \${FAULTLINE_WERROR:+-DFAULTLINE_WERROR=$FAULTLINE_WERROR}")
 

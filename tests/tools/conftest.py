@@ -6,7 +6,7 @@ import sys
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tools"), str(ROOT / "tools/checks")]
+sys.path[:0] = [str(ROOT / "tools"), str(ROOT / "tools/checks"), str(ROOT / "tests/support")]
 
 from linting import tree  # noqa: E402
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Checks that dashboards, rules and docs only use metrics that exist, and that dashboards follow our rules."""
 
+import itertools
 import json
 import pathlib
 import re
@@ -94,14 +95,9 @@ def panel_faults(panels):
         title, grid = panel["title"], panel["gridPos"]
         if grid["x"] + grid["w"] > 24:
             yield f"panel {title!r} is wider than the board"
-        for x in range(grid["x"], grid["x"] + grid["w"]):
-            for y in range(grid["y"], grid["y"] + grid["h"]):
-                if taken.setdefault((x, y), title) != title:
-                    yield f"panels {title!r} and {taken[x, y]!r} overlap"
-                    break
-            else:
-                continue
-            break
+        cells = itertools.product(range(grid["x"], grid["x"] + grid["w"]), range(grid["y"], grid["y"] + grid["h"]))
+        for other in sorted({taken.setdefault(cell, title) for cell in cells} - {title}):
+            yield f"panels {title!r} and {other!r} overlap"
         if panel["type"] == "row":
             continue
         if not panel.get("description") or not panel.get("targets"):

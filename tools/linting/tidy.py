@@ -149,7 +149,7 @@ def check(files: list[str], also_alone: bool) -> str:
         suspected = suspects([n for n in group if not together[n].exists()], headers, flags)
         return "".join(check_one(name, name not in suspected) for name in group)
 
-    compilers = int(subprocess.check_output(ROOT / "tools/local/compilers"))
+    compilers = int(subprocess.check_output(ROOT / "tools/compilers"))
     with tempfile.TemporaryDirectory() as folder, ThreadPoolExecutor(compilers) as pool:
         if len(waiting) >= PRECOMPILE_FROM:
             compiled = pathlib.Path(folder) / "common.pch"
