@@ -138,7 +138,7 @@ class Poller final : public Pace {
   using OnReading = std::function<void()>;
 
   /// All references outlive this. `on_reading` is called after each read that has news or was
-  /// hurried, and while fast after each, on the reading thread. It must return at once.
+  /// hurried, and at the full pace after each, on the reading thread. It must return at once.
   /// `is_unwatched`: nothing happens and nobody watches. `count_nodes`: the size of the cluster.
   Poller(std::string name, Source<Part>& source, const ObserverClock& clock, Cadence cadence,
          OnReading on_reading, Logger log, std::function<bool()> is_unwatched = {},
@@ -192,15 +192,16 @@ class Poller final : public Pace {
     const auto ended = clock_.steady();
     const bool ok = result.has_value();
     const bool unfinished = source_.is_unfinished();
+    const auto cadence = count_nodes_ ? for_nodes(cadence_, count_nodes_()) : cadence_;
     if (ok || !unfinished || result.error().code != ErrorCode::timeout) {
       const std::chrono::duration<double, std::milli> took = ended - started_;
       const bool news = remember(std::move(result), took.count());
-      if ((news || hurried || fast_.load()) && on_reading_) on_reading_();
+      const bool is_at_full_pace = fast_.load() && cadence.fast == cadence_.fast;
+      if ((news || hurried || is_at_full_pace) && on_reading_) on_reading_();
     }
     if (on_step_) on_step_(now);
     const double jitter = std::uniform_real_distribution<double>{-1.0, 1.0}(random_);
     const bool is_slow = ok && !fast_.load() && is_unwatched_ && is_unwatched_();
-    const auto cadence = count_nodes_ ? for_nodes(cadence_, count_nodes_()) : cadence_;
     const auto pause =
         std::max({pause_after(cadence, fast_.load(), failures_, jitter), source_.pause_least(),
                   is_slow ? cadence_.unwatched : milliseconds{0}});

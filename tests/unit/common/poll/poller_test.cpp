@@ -268,6 +268,27 @@ TEST_F(PollerTest, TheFastIntervalGrowsWithTheClusterUpToTheIntervalAtRest) {
   EXPECT_EQ(pause_with(1000, false), kCadence.fast);
 }
 
+struct Unchanged {};
+bool is_news(const Unchanged& /*before*/, const Unchanged& /*now*/) { return false; }
+
+TEST_F(PollerTest, InALargeClusterAFastReadRingsOnlyForNews) {
+  struct Same final : Source<Unchanged> {
+    Result<Unchanged> read(Deadline /*deadline*/) override { return Unchanged{}; }
+  } same;
+  std::int64_t nodes = kNodesAtFullPace;
+  auto cadence = kCadence;
+  cadence.grows_with_nodes = true;
+  Poller<Unchanged> sized{"process",       same, observer_clock,       cadence, [this] { ++rung; },
+                          silent_logger(), {},   [&] { return nodes; }};
+  sized.set_fast(true);
+  sized.step();
+  sized.step();
+  EXPECT_EQ(rung, 2);
+  nodes = 200;
+  sized.step();
+  EXPECT_EQ(rung, 2);
+}
+
 TEST(WakeupTest, ARingBeforeTheWaitIsNotLost) {
   Wakeup bell;
   const std::stop_source stop;
