@@ -41,7 +41,8 @@ struct Reply {
   std::string content_type = {};
   std::string body = {};
   ReplyHeaders headers = {};
-  bool is_pending = false;  ///< This is no reply yet: ask again in a moment.
+  bool is_pending = false;      ///< This is no reply yet: ask again in a moment.
+  SteadyTime waits_until = {};  ///< When a pending question stops waiting for evidence.
   /// If a pending request has had its effect, this is asked in its place.
   std::function<Reply()> resume = {};
 };

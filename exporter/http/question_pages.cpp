@@ -73,7 +73,7 @@ Reply reply_to(const Request& request, const Subject& subject, Query& query) {
   // A question that makes no sense is refused even before anything has been read.
   if (query.error()) return problem(*query.error());
   const auto attempt = questions::ask(*subject.cluster, request, options);
-  if (!attempt) return {.is_pending = true};
+  if (!attempt) return {.is_pending = true, .waits_until = options.asked + most};
   const auto& answer = *attempt;
   return answer ? page_of(*answer) : problem(answer.error());
 }

@@ -32,9 +32,11 @@ bool QuestionQueue::add(const Request& page, std::function<void(Reply)> then) {
 
 void QuestionQueue::attempt(Groups::iterator group) {
   const auto reply = std::make_shared<Reply>();
-  const auto work = [this, reply, pages = group->pages] {
+  const auto work = [this, reply, pages = group->pages, &took = group->took] {
+    const auto began = std::chrono::steady_clock::now();
     const auto has_left = [](const Request& page) { return page.is_abandoned(); };
     *reply = std::ranges::all_of(pages, has_left) ? abandoned() : evaluate_(pages.back());
+    took = std::chrono::steady_clock::now() - began;
   };
   const auto then = [this, reply, group, count = std::ssize(group->pages)] {
     deliver(group, count, *reply);
@@ -44,9 +46,12 @@ void QuestionQueue::attempt(Groups::iterator group) {
 }
 
 void QuestionQueue::deliver(Groups::iterator group, std::ptrdiff_t count, const Reply& reply) {
-  auto& [began, timer, pages, answers] = *group;
+  auto& [began, timer, pages, answers, took] = *group;
   if (reply.is_pending) {
-    timer.expires_after(pages.back().waiting.pause());
+    const auto rest = std::min<SteadyTime::duration>(4 * took * std::ssize(groups_), kPauseMax);
+    const auto now = std::chrono::steady_clock::now();
+    timer.expires_at(
+        std::max(now + pages.back().waiting.pause(), std::min(now + rest, reply.waits_until)));
     return timer.async_wait([this, group](boost::system::error_code error) {
       if (!error) attempt(group);
     });

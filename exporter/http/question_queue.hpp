@@ -22,6 +22,9 @@ class QuestionQueue {
   static constexpr std::size_t kGroupsMax = 256;
   /// How long after its first question a group takes more, and so the most that sharing delays one.
   static constexpr milliseconds kOpenFor{500};
+  /// Waiting questions are evaluated again so rarely that they take a fifth of the thread's time,
+  /// but at least this often, and when their wait ends.
+  static constexpr milliseconds kPauseMax{1000};
 
   /// `io` is the server's, and outlives this.
   QuestionQueue(boost::asio::io_context& io, std::function<Reply(const Request&)> evaluate)
@@ -37,6 +40,7 @@ class QuestionQueue {
     boost::asio::steady_timer timer;
     std::vector<Request> pages = {};  ///< The oldest first.
     std::vector<std::function<void(Reply)>> answers = {};
+    SteadyTime::duration took = {};  ///< Of its last evaluation.
   };
   using Groups = std::list<Group>;
 

@@ -1,6 +1,7 @@
 #include "exporter/http/question_queue.hpp"
 
 #include <future>
+#include <thread>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -40,11 +41,16 @@ class QuestionQueueTest : public testing::Test {
 
   Reply evaluate(const Request& page) {
     may_go_on_.wait();
+    began_.push_back(std::chrono::steady_clock::now());
+    std::this_thread::sleep_until(began_.back() + takes_);
     const auto asked = std::chrono::floor<milliseconds>(page.waiting.since.time_since_epoch());
     return {.body = std::string{page.query} + "@" + std::to_string(asked.count()),
-            .is_pending = ++evaluations_ <= pending_};
+            .is_pending = ++evaluations_ <= pending_,
+            .waits_until = SteadyTime::max()};
   }
 
+  milliseconds takes_{0};
+  std::vector<SteadyTime> began_;
   int pending_ = 0;
   int evaluations_ = 0;
   std::size_t answered_ = 0;
@@ -60,6 +66,14 @@ TEST_F(QuestionQueueTest, EqualQuestionsShareTheEvaluationsOfTheLatest) {
   for (int at = 0; at < 400; ++at) ASSERT_TRUE(ask("nodes=1", at));
   EXPECT_THAT(replies(), Each("nodes=1@399"));
   EXPECT_EQ(evaluations_, 3);
+}
+
+TEST_F(QuestionQueueTest, ACostlyQuestionIsEvaluatedAgainLessOften) {
+  pending_ = 1;
+  takes_ = milliseconds{100};
+  ASSERT_TRUE(ask("nodes=1", 0));
+  EXPECT_THAT(replies(), ElementsAre("nodes=1@0"));
+  EXPECT_GE(began_.at(1) - began_.at(0), 5 * takes_);
 }
 
 TEST_F(QuestionQueueTest, NobodyGetsAnAnswerThatWasMadeForAnEarlierQuestion) {
