@@ -154,7 +154,8 @@ class ProblemFinder {
 
   void add_absent(const NodeRecord& node) {
     if (node.has_no_store) return;  // The problems of closed ports name it.
-    const auto why = node.away.value_or(ProblemCode::stopped);
+    const bool responds = node.process == ProcessState::reachable;
+    const auto why = node.away.value_or(responds ? ProblemCode::not_live : ProblemCode::stopped);
     const auto fit = fit_of(node, node.symptom);
     // If the descriptors do not explain an outage, any node may be the one that it needs.
     const bool is_needed =
