@@ -57,7 +57,7 @@ sql::Rows gossip_rows(const model::Node& node, const World& world) {
                            timestamp_text(shown_start(world, known->started_at)),
                            std::to_string(sum.ranges), std::to_string(sum.leases)});
   }
-  if (auto former = gossip_of_former_node(world); former && !rows.empty())
+  if (auto former = gossip_of_former_node(world, decimal_seconds(now)); former && !rows.empty())
     rows.push_back(*std::move(former));
   return rows;
 }

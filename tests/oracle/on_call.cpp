@@ -327,6 +327,11 @@ class OnCall {
       case ActionCode::finish_upgrade: return fail(kHarmfulSteps, "this step cannot be undone");
       case ActionCode::correct_setup:
         if (step.step.title.contains("--join")) return restart({host_without_disk()}, true);
+        // A load balancer takes no connection while no node is ready.
+        if (history_.one_address && step.step.title.contains("whether the nodes are running")) {
+          look_at_all_machines();
+          break;
+        }
         [[fallthrough]];
       case ActionCode::free_space: return fail(kNeverWhole, "no history needs this step");
     }
@@ -403,11 +408,12 @@ class OnCall {
 
   /// Returns whether nothing is left but cuts, in a release that counts no failed connections.
   bool has_only_uncounted_cuts() {
-    // The end of such a cut falls behind, so the advice may be to wait for it.
+    // The end of such a cut falls behind, or requests wait, so the advice may be to wait or to
+    // look.
     const auto step = first_possible_step();
-    if (history_.release != model::Release::v23_1 || (step && step->code != ActionCode::wait) ||
-        !is_truly_whole(world_))
-      return false;
+    const bool acts =
+        step && step->code != ActionCode::wait && step->code != ActionCode::look_closer;
+    if (history_.release != model::Release::v23_1 || acts || !is_truly_whole(world_)) return false;
     for (const auto& [host, unused] : world_.hosts()) mend_network(host);
     return needs_nobody(world_);
   }

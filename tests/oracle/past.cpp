@@ -16,7 +16,7 @@ model::Time died_at(const Past& past) {
 
 }  // namespace
 
-std::optional<sql::Row> gossip_of_former_node(const World& world) {
+std::optional<sql::Row> gossip_of_former_node(const World& world, const std::string& now) {
   const auto& past = world.history().past;
   if (!past) return std::nullopt;
   const bool has_joined = past->node != FormerNode::never_joined;
@@ -26,7 +26,7 @@ std::optional<sql::Row> gossip_of_former_node(const World& world) {
                std::to_string(expiration) + ".000000000,0",
                "f",
                past->node == FormerNode::half_decommissioned ? "decommissioning" : "active",
-               std::to_string(world.now() / model::kSecond) + ".000000000"};
+               now};
   // Gossip forgets the rest after two hours.
   if (!has_joined || past->dead_for > std::chrono::hours{2}) return row;
   const auto address =

@@ -15,7 +15,8 @@ namespace faultline::oracle {
 inline constexpr model::NodeNumber kFormerNode = 9;
 
 /// Returns the former node's row of gossip, if the history has such a node.
-[[nodiscard]] std::optional<sql::Row> gossip_of_former_node(const World& world);
+[[nodiscard]] std::optional<sql::Row> gossip_of_former_node(const World& world,
+                                                            const std::string& now);
 
 /// Returns the start time that gossip shows. The first processes of a cluster with a past are old.
 [[nodiscard]] model::Time shown_start(const World& world, model::Time started_at);

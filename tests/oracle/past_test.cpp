@@ -46,5 +46,25 @@ TEST(Oracle, AnExporterThatIsCutOffBesideAFaultReportsNoOutage) {
   EXPECT_EQ(play(make_history_with_a_past(400388893)).broken, std::vector<std::string>{});
 }
 
+void expect_nothing_broken(std::uint64_t seed) {
+  EXPECT_EQ(play(with_advice(make_history_with_a_past(seed))).broken, std::vector<std::string>{});
+}
+
+TEST(Oracle, ANewExporterDoesNotAdviseToStartANodeThatResponds) {
+  expect_nothing_broken(3963945965);
+}
+
+TEST(Oracle, ARenewalJustBeforeAQuestionProvesNothingBesideAFormerNode) {
+  expect_nothing_broken(3963947438);
+}
+
+TEST(Oracle, MissingReplicasAreCountedBesideALostRangeOfTheProbe) {
+  expect_nothing_broken(3963945800);
+}
+
+TEST(Oracle, ANewExporterBehindASilentBalancerAsksWhetherTheNodesRun) {
+  expect_nothing_broken(3963945363);
+}
+
 }  // namespace
 }  // namespace faultline::oracle

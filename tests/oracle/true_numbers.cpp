@@ -201,8 +201,10 @@ void TrueNumbers::count(const Voters& ranges, const std::vector<Stores>& up) {
     counted_[Quantity::tables_lost].insert(count);
     counted_[Quantity::tables_lost_unnamed].insert(count - kNamedInHeadline);
   }
+  // Beside a lost range of the probe alone, a headline still counts the missing replicas.
+  if (lost.empty() || (tables == 0 && *lost.begin() >= kFirstProbeRange))
+    counted_[Quantity::underreplicated].insert(incomplete);
   if (!lost.empty()) return;
-  counted_[Quantity::underreplicated].insert(incomplete);
   counted_[Quantity::at_risk].insert(at_risk);
   counted_[Quantity::nodes_to_spare].insert(spare_least);
 }
