@@ -102,11 +102,8 @@ journey(
     assert.notEqual(await stage.pidOfNode(2), pid);
     // On a busy machine writes fail at any time, and that must be said at once. Such headlines are
     // counted in tests/unit/judge/headline/judge_live_test.cpp, on a recording.
-    const said = (await headlines()).filter((one) => !one.includes("writes fail"));
-    // The survivors' liveness records may lapse once, which takes the good news back for a moment.
-    const lapse = said.findIndex((one) => one.endsWith("checking quorum"));
-    const shown = said
-      .filter((_, index) => index !== lapse)
+    const shown = (await headlines())
+      .filter((one) => !one.includes("writes fail"))
       .filter((one, index, all) => one !== all[index - 1]);
     const untilWell = shown.findIndex((one) => one.startsWith("All is well")) + 1;
     assert.ok(untilWell > 1 && untilWell <= 4, `the headlines: ${shown.join(" | ")}`);
