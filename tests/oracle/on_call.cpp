@@ -408,8 +408,8 @@ class OnCall {
 
   /// Returns whether nothing is left but cuts, in a release that counts no failed connections.
   bool has_only_uncounted_cuts() {
-    // The end of such a cut falls behind, or requests wait, so the advice may be to wait or to
-    // look.
+    // Such a cut shows only as a node that lags, or as requests that wait for a lease. So the next
+    // step may be to wait, or to find the ranges that cannot serve.
     const auto step = first_possible_step();
     const bool acts =
         step && step->code != ActionCode::wait && step->code != ActionCode::look_closer;
