@@ -300,10 +300,4 @@ std::vector<std::string_view> missing_gauges(const NodeVars& vars,
   return missing;
 }
 
-Result<NodeVars> parse_vars(std::string_view page) {
-  VarsReader reader;
-  reader.put(page);
-  return reader.finish();
-}
-
 }  // namespace faultline::sources

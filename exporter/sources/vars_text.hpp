@@ -185,7 +185,4 @@ class VarsReader {
   std::unique_ptr<Sums> sums_;
 };
 
-/// The same of a whole page.
-[[nodiscard]] Result<NodeVars> parse_vars(std::string_view page);
-
 }  // namespace faultline::sources

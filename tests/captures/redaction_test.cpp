@@ -16,6 +16,7 @@
 #include "exporter/sql/access.hpp"
 #include "tests/captures/capture_file.hpp"
 #include "tests/captures/scratch_file.hpp"
+#include "tests/unit/exporter/sources/parse_vars.hpp"
 
 namespace faultline::capture {
 namespace {

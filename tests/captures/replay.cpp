@@ -13,6 +13,7 @@
 #include "common/wire/json_write.hpp"
 #include "exporter/watched_cluster.hpp"
 #include "tests/captures/recorded_nodes.hpp"
+#include "tests/unit/exporter/sources/parse_vars.hpp"
 
 namespace faultline::capture {
 

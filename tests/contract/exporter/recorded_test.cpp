@@ -11,6 +11,7 @@
 
 // The parsers on what a real server said: data/ was recorded from one.
 
+#include "tests/unit/exporter/sources/parse_vars.hpp"
 #include "tests/unit/exporter/sources/placed.hpp"
 
 namespace faultline::sources {

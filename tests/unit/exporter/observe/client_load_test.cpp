@@ -4,6 +4,7 @@
 
 #include "exporter/sources/vars_text.hpp"
 #include "tests/unit/exporter/good_reading.hpp"
+#include "tests/unit/exporter/sources/parse_vars.hpp"
 
 namespace faultline::observe {
 namespace {

@@ -1,5 +1,6 @@
 // Pages in the shapes that CockroachDB documents for v25.4 and v26.2.
 #include "exporter/sources/vars_text.hpp"
+#include "tests/unit/exporter/sources/parse_vars.hpp"
 
 #include <array>
 #include <cmath>

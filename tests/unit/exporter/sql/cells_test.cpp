@@ -6,6 +6,7 @@
 #include "exporter/sources/node_metrics.hpp"
 #include "exporter/sources/placement.hpp"
 #include "exporter/sources/vars_text.hpp"
+#include "tests/unit/exporter/sources/parse_vars.hpp"
 #include "tests/unit/exporter/sources/placed.hpp"
 
 namespace faultline::sources {

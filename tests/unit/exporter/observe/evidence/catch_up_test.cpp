@@ -7,6 +7,7 @@
 
 #include "exporter/safety/restart_plan.hpp"
 #include "tests/unit/exporter/observe/loaded_cluster.hpp"
+#include "tests/unit/exporter/sources/parse_vars.hpp"
 
 namespace faultline::observe {
 namespace {
