@@ -33,7 +33,7 @@ struct CollectorLinks {
   poll::Wakeup& news;                         ///< Rung after each read.
   std::string logs;                           ///< Begins the names of the loggers.
   std::function<bool()> is_unwatched;         ///< Whether the cluster is calm and unobserved.
-  std::function<std::int64_t()> count_nodes;  ///< The size of the cluster, as far as it is known.
+  std::function<std::size_t()> count_nodes;   ///< The size of the cluster, as far as it is known.
   std::vector<class AnyCollector*> all = {};  ///< Each adds itself.
 };
 
@@ -105,7 +105,7 @@ struct Collectors {
                        news,
                        logs,
                        [this] { return is_calm && !audience.is_there(clock.steady()); },
-                       [this] { return std::ssize(roster.members()); }};
+                       [this] { return roster.size(); }};
   poll::Wakeup stop{};  ///< Ends SQL statements and the long poll.
   sql::SystemCluster system_cluster{};
   sql::OpenConnections connections{clock};

@@ -142,8 +142,7 @@ void WatchedCluster::read_again(const questions::ImpactQuestion& question) {
   collectors_->hurried_at = now;
   // This asks every node, so in a large cluster a question waits for the usual reads after the
   // first.
-  if (is_new || collectors_->links.count_nodes() <= poll::kNodesAtFullPace)
-    collectors_->process.pace().hurry();
+  if (is_new || roster_.size() <= poll::kManyNodes) collectors_->process.pace().hurry();
   collectors_->gossip.pace().hurry();
   collectors_->witness.pace().hurry();
   if (!basis) return;

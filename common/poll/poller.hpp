@@ -89,14 +89,14 @@ struct Cadence {
   bool grows_with_nodes = false;  ///< Whether a read costs more with each node of the cluster.
 };
 
-/// Up to this many nodes, every source keeps its `fast` interval.
-inline constexpr std::int64_t kNodesAtFullPace = 20;
+/// A cluster with more nodes is read less often.
+inline constexpr std::size_t kManyNodes = 20;
 
 /// Returns the cadence for a cluster of that size. A `fast` interval grows as the cost of a read
 /// does, so that the work in a second stays the same, but never beyond the interval at rest.
-[[nodiscard]] inline Cadence for_nodes(Cadence cadence, std::int64_t nodes) {
-  if (cadence.grows_with_nodes && nodes > kNodesAtFullPace)
-    cadence.fast = std::min(cadence.rest, cadence.fast * nodes / kNodesAtFullPace);
+[[nodiscard]] inline Cadence for_nodes(Cadence cadence, std::size_t nodes) {
+  if (cadence.grows_with_nodes && nodes > kManyNodes)
+    cadence.fast = std::min<milliseconds>(cadence.rest, cadence.fast * nodes / kManyNodes);
   return cadence;
 }
 
@@ -142,7 +142,7 @@ class Poller final : public Pace {
   /// `is_unwatched`: nothing happens and nobody watches. `count_nodes`: the size of the cluster.
   Poller(std::string name, Source<Part>& source, const ObserverClock& clock, Cadence cadence,
          OnReading on_reading, Logger log, std::function<bool()> is_unwatched = {},
-         std::function<std::int64_t()> count_nodes = {})
+         std::function<std::size_t()> count_nodes = {})
       : name_(std::move(name)),
         source_(source),
         clock_(clock),
@@ -281,7 +281,7 @@ class Poller final : public Pace {
   const Cadence cadence_;
   const OnReading on_reading_;
   const std::function<bool()> is_unwatched_;
-  const std::function<std::int64_t()> count_nodes_;
+  const std::function<std::size_t()> count_nodes_;
   const Logger log_;
   std::function<void(SteadyTime)> on_step_;
   std::stop_token stop_;  // The reading thread's own, as are the next five.

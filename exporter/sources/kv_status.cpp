@@ -162,9 +162,9 @@ StatusTables::Answer StatusTables::ask(GatewaySession& session, Gateway gateway,
 
 Result<KvStatusPart> KvStatusSource::read(Deadline deadline) {
   const auto began = clock_.steady();
-  const auto nodes = roster_.members().size();
+  const auto nodes = roster_.size();
   off_.clear();
-  pause_ = nodes > kManyNodes ? kPauseOfMany : milliseconds{0};
+  pause_ = nodes > poll::kManyNodes ? kPauseOfMany : milliseconds{0};
   if (nodes > StatusTables::kTooManyNodes) {
     off_ = "off above " + std::to_string(StatusTables::kTooManyNodes) + " nodes (there are " +
            std::to_string(nodes) + "): the nodes' own gauges have the same data";

@@ -126,7 +126,6 @@ class StatusTables {
 class KvStatusSource final : public poll::Source<KvStatusPart> {
  public:
   static constexpr milliseconds kStaleAfter = 3 * timings::kStatusWrittenEvery;
-  static constexpr std::size_t kManyNodes = 20;
   static constexpr milliseconds kPauseOfMany{60'000};
 
   /// All outlive this.

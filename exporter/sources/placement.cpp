@@ -187,9 +187,9 @@ void PlacementSource::add_details(PlacementPart& part, Deadline deadline) {
 // when the node next writes its status.
 bool PlacementSource::can_keep_stores(const VoterGroups& groups, Deadline deadline) {
   constexpr milliseconds kStatusWritten = 3 * timings::kStatusWrittenEvery;
-  if (groups.stores().size() <= KvStatusSource::kManyNodes) return false;
+  if (groups.stores().size() <= poll::kManyNodes) return false;
   const auto starts = session_.query_here(kStartsStatement, deadline);
-  if (!starts || starts->size() <= KvStatusSource::kManyNodes) return false;
+  if (!starts || starts->size() <= poll::kManyNodes) return false;
   const auto now = clock_.steady();
   if (std::exchange(stores_.starts, *starts) != *starts) stores_.started_at = now;
   return !stores_.all.empty() && stores_.read_at >= stores_.started_at + kStatusWritten &&

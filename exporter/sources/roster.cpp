@@ -32,6 +32,11 @@ std::vector<Member> Roster::members() const {
   return members_;
 }
 
+std::size_t Roster::size() const {
+  const std::lock_guard lock(mutex_);
+  return members_.size();
+}
+
 void Roster::set_out_of_reach(std::set<NodeId> nodes) {
   const std::lock_guard lock(mutex_);
   out_of_reach_ = std::move(nodes);

@@ -50,6 +50,7 @@ class Roster {
   /// True if addresses changed (not only how they answer).
   bool set(std::vector<Member> members);
   [[nodiscard]] std::vector<Member> members() const;
+  [[nodiscard]] std::size_t size() const;
 
   /// The nodes that are gone, or cut off from the majority.
   void set_out_of_reach(std::set<NodeId> nodes);

@@ -39,7 +39,7 @@ std::set<NodeId> one_end_of_each(std::set<LinkPair> links) {
 milliseconds count_age_max(std::size_t nodes, const Readings& readings) {
   constexpr milliseconds kReadTakes{5'000};
   const auto* status = last_good(readings.kv_status);
-  const auto turn = nodes > sources::KvStatusSource::kManyNodes
+  const auto turn = nodes > poll::kManyNodes
                         ? sources::KvStatusSource::kPauseOfMany
                         : std::max(sources::StatusTables::kReadEvery,
                                    status != nullptr ? status->read_every : milliseconds{0});

@@ -251,7 +251,7 @@ TEST(Cadence, FailuresBackOffToTwiceTheRestAndNeverBeyond) {
 }
 
 TEST_F(PollerTest, TheFastIntervalGrowsWithTheClusterUpToTheIntervalAtRest) {
-  const auto pause_with = [&](std::int64_t nodes, bool grows) {
+  const auto pause_with = [&](std::size_t nodes, bool grows) {
     auto cadence = kCadence;
     cadence.grows_with_nodes = grows;
     Poller<int> sized{"process",       source, observer_clock,       cadence, {},
@@ -275,7 +275,7 @@ TEST_F(PollerTest, InALargeClusterAFastReadRingsOnlyForNews) {
   struct Same final : Source<Unchanged> {
     Result<Unchanged> read(Deadline /*deadline*/) override { return Unchanged{}; }
   } same;
-  std::int64_t nodes = kNodesAtFullPace;
+  std::size_t nodes = kManyNodes;
   auto cadence = kCadence;
   cadence.grows_with_nodes = true;
   Poller<Unchanged> sized{"process",       same, observer_clock,       cadence, [this] { ++rung; },
