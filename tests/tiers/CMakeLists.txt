@@ -98,8 +98,12 @@ foreach(preset asan tsan)
   step(${preset}-proxy GROUP sanitized-proxy STARTS release LOAD 4 NEEDS ${preset}-proxy-build
     COMMAND env FAULTLINE_BUILD=${root}/build/${preset} ASAN_OPTIONS=exitcode=66 UBSAN_OPTIONS=exitcode=66 ${pytest} tests/integration/proxy)
 endforeach()
-step(fresh-oracle IDLE NEEDS fresh-oracle-build COMMAND bash -c
-  "FAULTLINE_ORACLE_SEED=\${FAULTLINE_ORACLE_SEED:-$SRANDOM} FAULTLINE_ORACLE_HISTORIES=3000 build/release/tests/oracle/oracle")
+# The oracle has one thread, so its tests are shared among four processes.
+foreach(shard 0 1 2 3)
+  step(fresh-oracle-${shard} GROUP fresh-oracle IDLE NEEDS fresh-oracle-build
+    COMMAND env GTEST_TOTAL_SHARDS=4 GTEST_SHARD_INDEX=${shard} FAULTLINE_ORACLE_HISTORIES=3000 bash -c
+    "FAULTLINE_ORACLE_SEED=\${FAULTLINE_ORACLE_SEED:-$SRANDOM} build/release/tests/oracle/oracle")
+endforeach()
 step(rules COMPUTES IDLE NEEDS packages npm AFTER conda-tools release-build COMMAND tools/lint)
 step(plain-cmake COMPUTES LOAD 9 NEEDS basic-packages npm COMMAND sh -c
   "cmake -B build/plain && cmake --build build/plain --parallel ${compilers} &&
