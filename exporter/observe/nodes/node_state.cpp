@@ -23,7 +23,9 @@ void follow_disturbances(NodeProof& proof, const NodeSigns& signs, ObserverTime 
                    .is_on_new_version = signs.is_new_version});
   };
   const bool is_disturbed = signs.is_disturbed || (proof.is_disturbed && !is_live(signs.shown));
-  if (is_disturbed && !proof.is_disturbed) begin(now);
+  // At rest, a record is read only some seconds after it has expired.
+  if (is_disturbed && !proof.is_disturbed)
+    begin(is_live(proof.state) ? signs.not_live_since.value_or(now) : now);
   if (const auto at = signs.restarted_at) {
     if (all.empty() || all.back().has_start || *at > all.back().until + timings::kRecordHolds)
       begin(*at);
@@ -35,6 +37,8 @@ void follow_disturbances(NodeProof& proof, const NodeSigns& signs, ObserverTime 
         is_disturbed || proof.is_disturbed ? now : std::max(last.until, *signs.restarted_at);
     last.is_planned = last.is_planned || signs.is_explained;
     last.was_down = last.was_down || is_down(signs.shown);
+    const bool is_late = now - proof.denied_since.value_or(now) > timings::kRenewalEveryMax;
+    last.was_alone = last.was_alone || is_late || proof.state == NodeState::lost;
   }
   if (is_disturbed) proof.record = signs.record;
   if (is_disturbed && signs.shown != NodeState::not_live) all.back().has_responded = false;
@@ -90,7 +94,7 @@ Checking checking_for(NodeState state) {
 }
 
 bool Disturbance::is_failure() const {
-  return !is_planned && (was_down || until - from > timings::kLivenessLapseMax);
+  return !is_planned && (was_down || was_alone || until - from > timings::kLivenessLapseMax);
 }
 
 milliseconds NodeProof::proof_takes() const {

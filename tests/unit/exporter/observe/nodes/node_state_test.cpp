@@ -60,6 +60,20 @@ TEST(NextProof, EachFurtherFailureOfAnyKindMakesTheProofTakeLonger) {
   EXPECT_EQ(node.show({}, 10s), up);
 }
 
+TEST(NextProof, AFailureCountsFromTheEndOfTheRecordAndALapseIsNone) {
+  const auto after_three = [](milliseconds noticed_after, milliseconds lasts) {
+    Watched node;
+    for (int times = 0; times < 3; ++times) {
+      node.show({not_live, {}, node.now + 1s - noticed_after, true}, lasts);
+      node.show({}, 20s);
+    }
+    return node.proof.state;
+  };
+  EXPECT_EQ(after_three(0s, 4s), up);
+  EXPECT_EQ(after_three(3s, 4s), unstable);
+  EXPECT_EQ(after_three(0s, 5s), unstable);
+}
+
 TEST(NextProof, FailuresAreForgottenAfterFifteenMinutes) {
   Watched node;
   node.fail(down);
