@@ -109,7 +109,9 @@ std::optional<bool> judge_up(const NodeView& node, const Contact& contact, Obser
   }
   const bool answers = node.process.state == ProcessState::reachable;
   if (dead && !answers) return false;
-  if (is_lost(node.liveness) || (!answers && !counted_on)) return std::nullopt;
+  // A record outlives its process, so only a renewal outweighs a container that has ended.
+  const bool renews = !has_ended(contact.container) || contact.renewed_at != SteadyTime{};
+  if (is_lost(node.liveness) || (!answers && !(counted_on && renews))) return std::nullopt;
   return true;
 }
 
@@ -184,7 +186,8 @@ std::optional<bool> decide_standing(const NodeView& node, const NodeView& before
     contact.woke_at = std::clamp(offset->to_observer(*node.started_at), contact.woke_at, now);
   if (up == false || (!up && contact.answered && !report.answers && !contact.out_of_reach))
     contact.woke_at = now;
-  contact.is_mismatched = has_ended(contact.container) && !has_no_process;
+  contact.is_mismatched =
+      has_ended(contact.container) && !has_no_process && (up == true || report.answers);
   return up;
 }
 

@@ -30,8 +30,10 @@ Fact count_up(const Nodes& nodes) {
                       : Fact{.code = FactCode::nodes_may_be_up, .count = unknown, .parts = {sure}};
 }
 
+/// Adds how many nodes respond, if all of them have been asked.
 Fact of_responding(FactCode code, const NodeCounts& counts) {
-  return {.code = code, .count = counts.answering, .total = counts.expected};
+  const Fact count{FactCode::respond_but, {}, counts.answering, counts.expected};
+  return {.code = code, .parts = {counts.processes_known ? count : Fact{FactCode::no_part}}};
 }
 
 /// Returns the finding that no node responds. Nodes that we never could connect to may be up all
@@ -43,7 +45,7 @@ std::optional<Finding> find_silence(const Nodes& nodes, bool are_named, bool has
     return std::nullopt;
   // Addresses are no count of nodes, and a single one may be a load balancer.
   auto fact = are_named && counts.expected > 1
-                  ? of_responding(FactCode::all_silent, counts)
+                  ? Fact{.code = FactCode::all_silent, .total = counts.expected}
                   : Fact{.code = FactCode::address_silent, .count = counts.expected};
   if (counts.silent > 0) fact.parts = {{.code = FactCode::accept_only, .count = counts.silent}};
   return Finding{VerdictState::unreachable, {fact}};

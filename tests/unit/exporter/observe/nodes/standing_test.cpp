@@ -153,6 +153,15 @@ TEST(Mismatch, ChaosdThatReportsRunningNodesAsExitedIsWrong) {
   EXPECT_EQ(cluster.watch(seconds{30}).verdict.state, VerdictState::available);
 }
 
+TEST(Mismatch, ARecordThatIsNotRenewedDoesNotContradictAPausedContainer) {
+  test::ToyCluster cluster{3, 65};
+  cluster.set(2, State::paused);
+  cluster.set_container(2, ContainerState::paused);
+  const auto& first = cluster.look();
+  EXPECT_NE(first.nodes.at(1).up, true);
+  EXPECT_EQ(first.nodes.at(1).container.state, ContainerState::paused);
+}
+
 TEST(Mismatch, AContainerThatEndsWhileItsNodeGoesOnIsBelievedForAWhile) {
   test::ToyCluster cluster{3, 65};
   cluster.set_container(2, ContainerState::running);
