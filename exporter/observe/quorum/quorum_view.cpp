@@ -45,6 +45,8 @@ void follow_replicas(QuorumView& view, const Nodes& nodes, ObserverTime now) {
     return;
   const auto before = std::exchange(view.kept.replicas, replicas);
   view.descriptors_wanted = view.descriptors_wanted || before > 0;
+  // The replicas on a store that has just gone missing are still in the descriptors.
+  if (view.kept.lost_stores.size() > view.missing_stores.size()) return;
   if (auto& at = view.kept.descriptors.outdated_at; replicas < before) at = at.value_or(now);
 }
 
