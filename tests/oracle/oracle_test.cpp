@@ -487,6 +487,25 @@ TEST(Oracle, ANodeThatAwaitsItsProofIsNotLostBesideADeadOneEither) {
   EXPECT_EQ(play(make_history_with_a_past(1'443'563'963)).broken, std::vector<std::string>{});
 }
 
+void expect_sound(History (*make)(std::uint64_t), std::initializer_list<std::uint64_t> seeds) {
+  for (const auto seed : seeds)
+    EXPECT_EQ(play(make(seed)).broken, std::vector<std::string>{}) << seed;
+}
+
+TEST(Oracle, AShortIsolationCountsAgainstANode) {
+  expect_sound(make_flapping_history, {2'478'600'140, 2'478'600'185, 2'478'600'430, 2'478'600'655,
+                                       2'478'601'970, 2'478'602'560, 2'478'602'595});
+}
+TEST(Oracle, AFirstLookCountsOnlyTheNodesThatItHasAsked) {
+  expect_sound(make_lacking_history, {2'478'600'096, 2'478'600'419, 2'478'602'548});
+}
+TEST(Oracle, MissingStoresDoNotOutdateTheDescriptors) {
+  expect_sound(make_neglected_history, {2'478'600'757});
+}
+TEST(Oracle, WithoutDescriptorsALostRangeOfTheProbeIsAnOutage) {
+  expect_sound(make_lacking_history, {2'478'601'035});
+}
+
 TEST(Oracle, NoPassWhileANodeThatSomebodyElseHasCutOffStillAnswers) { expect_sound({1100, 1212}); }
 TEST(Oracle, BehindOneAddressTheStatusIsReadWhenItIsDue) { expect_sound({1454, 3379, 5118}); }
 TEST(Oracle, AStoreIsNotMissingByTheStatusOfAnEarlierProcess) { expect_sound({5227}); }

@@ -62,7 +62,8 @@ void RestartOperator::work() {
     if (!is_colleague_ || history.colleague == Colleague::runs_too) restart_until_done();
     if (is_colleague_ && history.colleague == Colleague::reserves_and_restarts)
       reserve_and_restart();
-    if (is_colleague_) release_when_done();
+    // A run whose release was lost says so, and its operator repeats that by hand.
+    if (is_colleague_ || history.loses_replies) release_when_done();
   } catch (const HistoryIsOver&) {
     say("leaves before the end");
   }

@@ -153,13 +153,18 @@ void check_span(const History& history, const Stage& stage, const report::Report
   if (said == nullptr || std::ranges::any_of(history.happenings, moves_clock)) return;
   const auto window = span_of_report(history, stage, run);
   milliseconds lost{0};
+  milliseconds probe_lost{0};
   for (const auto& now : stage.moments()) {
-    if (now.at >= window.from && now.at <= window.to && now.without_quorum > 0 &&
-        !now.only_probe_lost)
-      lost += history.step;
+    if (now.at >= window.from && now.at <= window.to && now.without_quorum > 0)
+      (now.only_probe_lost ? probe_lost : lost) += history.step;
   }
+  // Only the descriptors tell the probe's ranges from the user's.
+  const bool has_descriptors =
+      history.reads_placement &&
+      !(history.blindness && history.blindness->source == BlindSource::descriptors);
+  const auto most = lost + kResolution + (has_descriptors ? milliseconds{0} : probe_lost);
   ++findings.counts["span compared"];
-  if (said->at_least > lost + kResolution || said->at_most.value_or(lost) < lost - history.step) {
+  if (said->at_least > most || said->at_most.value_or(lost) < lost - history.step) {
     findings.broken.push_back("ranges had no quorum for " + time_text(lost) +
                               "; said: " + said->text);
   }
