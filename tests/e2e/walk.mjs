@@ -71,13 +71,19 @@ class Walk {
     );
   }
 
-  async step(name, run) {
-    this.steps.push(name);
-    await run();
+  async #checkNewChapter() {
     const chapter = (await this.tab.locator('.lesson .open h3').allTextContents()).join();
     if (chapter !== this.#chapter)
       await this.check('a chapter opens with its subject in view', hiddenSubject);
     this.#chapter = chapter;
+  }
+
+  async step(name, run) {
+    // A chapter opens when chaosd has replied, which can be after the step that asked for it.
+    await this.#checkNewChapter();
+    this.steps.push(name);
+    await run();
+    await this.#checkNewChapter();
     for (const [rule, wrongOf] of Object.entries(kRules)) await this.check(rule, wrongOf);
   }
 
