@@ -36,9 +36,8 @@ void follow_disturbances(NodeProof& proof, const NodeSigns& signs, ObserverTime 
     last.until =
         is_disturbed || proof.is_disturbed ? now : std::max(last.until, *signs.restarted_at);
     last.is_planned = last.is_planned || signs.is_explained;
-    last.was_down = last.was_down || is_down(signs.shown);
     const bool is_late = now - proof.denied_since.value_or(now) > timings::kRenewalEveryMax;
-    last.was_alone = last.was_alone || is_late || proof.state == NodeState::lost;
+    if (is_down(signs.shown) || proof.state == NodeState::lost || is_late) last.was_down = true;
   }
   if (is_disturbed) proof.record = signs.record;
   if (is_disturbed && signs.shown != NodeState::not_live) all.back().has_responded = false;
@@ -94,7 +93,7 @@ Checking checking_for(NodeState state) {
 }
 
 bool Disturbance::is_failure() const {
-  return !is_planned && (was_down || was_alone || until - from > timings::kLivenessLapseMax);
+  return !is_planned && (was_down || until - from > timings::kLivenessLapseMax);
 }
 
 milliseconds NodeProof::proof_takes() const {

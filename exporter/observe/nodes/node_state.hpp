@@ -65,8 +65,7 @@ struct Disturbance {
   ObserverTime until;
   bool is_planned = false;
   bool is_on_new_version = false;
-  bool was_down = false;
-  bool was_alone = false;     ///< Others were live, and it was cut off or a renewal behind.
+  bool was_down = false;      ///< It was proven down, or not live for a renewal while others were.
   bool has_start = false;     ///< A new process has started in it.
   bool has_responded = true;  ///< All along, the node responded, and was only not live.
 

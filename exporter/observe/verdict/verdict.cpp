@@ -44,9 +44,8 @@ std::optional<Finding> find_silence(const Nodes& nodes, bool are_named, bool has
   if (!has_lasted && 2 * std::ranges::count_if(nodes.views, may_be_up) > counts.expected)
     return std::nullopt;
   // Addresses are no count of nodes, and a single one may be a load balancer.
-  auto fact = are_named && counts.expected > 1
-                  ? Fact{.code = FactCode::all_silent, .total = counts.expected}
-                  : Fact{.code = FactCode::address_silent, .count = counts.expected};
+  const bool are_nodes = are_named && counts.expected > 1;
+  Fact fact{are_nodes ? FactCode::all_silent : FactCode::address_silent, {}, counts.expected};
   if (counts.silent > 0) fact.parts = {{.code = FactCode::accept_only, .count = counts.silent}};
   return Finding{VerdictState::unreachable, {fact}};
 }
