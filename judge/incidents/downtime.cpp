@@ -255,8 +255,9 @@ Outages DowntimeMeter::result(const std::vector<UnseenPeriod>& unseen, bool boun
   for (const auto& [from, to, what, why] : unseen) {
     if (what != UnseenPart::quorum && what != UnseenPart::everything) continue;
     is_possible |= bounds_unseen;
-    unknown.add_unseen(
-        {earliest_start(from, from), all.all_measured ? to : to + kServesAgainWithin});
+    // Nodes that are cut off still respond, so they raise a doubt later than nodes that stop.
+    unknown.add_unseen({earliest_start(from - timings::kLivenessLapseMax, from),
+                        all.all_measured ? to : to + kServesAgainWithin});
   }
   for (const auto& one : OutageTimes{silences_}.periods()) {
     unknown.add_unseen(

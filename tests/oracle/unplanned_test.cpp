@@ -101,6 +101,12 @@ void play_unplanned(const History& history, Counts& counts) {
   EXPECT_EQ(difference(reports.front(), stage.recording()), "");
 }
 
+TEST(Oracle, TheOutageOfTwoIsolatedNodesIsNotLongerThanItsReportAllows) {
+  Counts counts;
+  for (const auto seed : {2'478'599'999U, 2'478'600'395U, 2'478'601'184U})
+    play_unplanned(make_unplanned_history(seed), counts);
+}
+
 TEST(Oracle, AnUnplannedFailureGetsOneReportThatContainsItsOutage) {
   constexpr std::uint64_t kUsual = 30;
   const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
