@@ -267,8 +267,11 @@ std::set<std::int64_t> TrueNumbers::values_of(Quantity quantity, std::int64_t sa
     case Quantity::nodes_silent: return from_to(1, ids_max - answering_least);
     case Quantity::without_quorum_least: return from_to(1, most(Quantity::without_quorum));
     case Quantity::tables_lost_least: return from_to(1, most(Quantity::tables_lost));
-    case Quantity::pairs_unnamed:
-      return from_to(1, ((history.hosts - up_least) * (history.hosts - 1)) - kNamedInHeadline);
+    case Quantity::pairs_unnamed: {
+      const auto cuts = std::ranges::count(history.happenings, Mishap::cut, &Happening::what);
+      const auto of_lost_nodes = (history.hosts - up_least) * (history.hosts - 1);
+      return from_to(1, cuts + of_lost_nodes - kNamedInHeadline);
+    }
     // The probe finds them one range at a time. A write that a read has found is confirmed, too.
     case Quantity::writes_lost:
       return from_to(1, std::ranges::count_if(stage.table().writes(), [](const auto& write) {
