@@ -14,6 +14,11 @@
 namespace faultline::oracle {
 namespace {
 
+void expect_sound(History (*make)(std::uint64_t), std::initializer_list<std::uint64_t> seeds) {
+  for (const auto seed : seeds)
+    EXPECT_EQ(play(make(seed)).broken, std::vector<std::string>{}) << seed;
+}
+
 /// Returns when the links of a cluster at rest behind a load balancer were in doubt, from its
 /// second minute on.
 std::vector<milliseconds> times_of_doubt(bool is_watched, std::vector<Happening> happenings = {}) {
@@ -66,29 +71,28 @@ TEST(Oracle, NodesThatCannotFinishStartingWithoutTheirStoresAreNamed) {
 }
 
 TEST(Oracle, AReplacedNodeIsNotDecommissionedWhileSystemRangesGrow) {
-  for (const auto seed : {3'467'809'465U, 3'467'809'863U})
-    EXPECT_EQ(play(make_neglected_history(seed)).broken, std::vector<std::string>{}) << seed;
+  expect_sound(make_neglected_history, {3'467'809'465U, 3'467'809'863U});
 }
 
 TEST(Oracle, ACountThatReliesOnNodesInDoubtIsALowerBound) {
-  for (const auto seed : {3'467'808'380U, 3'467'809'552U, 3'467'809'608U, 3'467'809'708U})
-    EXPECT_EQ(play(make_misleading_history(seed)).broken, std::vector<std::string>{}) << seed;
+  expect_sound(make_misleading_history,
+               {3'467'808'380U, 3'467'809'552U, 3'467'809'608U, 3'467'809'708U});
 }
 
 TEST(Oracle, AStatusReadThatHangsAfterAKillCastsNoDoubtOnUncountedLinks) {
-  EXPECT_EQ(play(make_history(725'681'168)).broken, std::vector<std::string>{});
+  expect_sound(make_history, {725'681'168});
 }
 
 TEST(Oracle, AnIsolatedWitnessIsNamedBesideTheNodeThatItCallsLost) {
-  EXPECT_EQ(play(make_misleading_history(3'467'808'943)).broken, std::vector<std::string>{});
+  expect_sound(make_misleading_history, {3'467'808'943});
 }
 
 TEST(Oracle, ANewSimulatedNodeHearsThatAnotherIsDecommissioned) {
-  EXPECT_EQ(play(make_neglected_history(3'467'810'738)).broken, std::vector<std::string>{});
+  expect_sound(make_neglected_history, {3'467'810'738});
 }
 
 TEST(Oracle, AnUnseenPartitionIsMendedBeforeARestartBringsAStoreBack) {
-  EXPECT_EQ(play(make_neglected_history(400390117)).broken, std::vector<std::string>{});
+  expect_sound(make_neglected_history, {400390117});
 }
 
 TEST(Oracle, ANodeThatHungWhileAnotherWasLostNeedsNoStepForItsNetwork) {
@@ -98,7 +102,7 @@ TEST(Oracle, ANodeThatHungWhileAnotherWasLostNeedsNoStepForItsNetwork) {
 }
 
 TEST(Oracle, ASimulatedNodeOnAnEmptyDiskHearsOfNodesThatWereLostBeforeItJoined) {
-  EXPECT_EQ(play(make_neglected_history(400390523)).broken, std::vector<std::string>{});
+  expect_sound(make_neglected_history, {400390523});
 }
 
 TEST(Oracle, ASimulatedRangeElectsALeaderOnceItsQuorumIsBack) {
@@ -117,8 +121,7 @@ TEST(Oracle, ASimulatedRangeWithoutQuorumReplacesNoVoter) {
 }
 
 TEST(Oracle, ANodeMayCountBesideItsSuccessorUntilItsRecordExpires) {
-  for (const std::uint64_t seed : {789692715U, 789692815U})
-    EXPECT_EQ(play(make_neglected_history(seed)).broken, std::vector<std::string>{}) << seed;
+  expect_sound(make_neglected_history, {789692715U, 789692815U});
 }
 
 TEST(Oracle, APartialPartitionWithTheCountsOfACompleteOneGetsNoYes) {
@@ -142,11 +145,11 @@ TEST(Oracle, AGatewayThatStaysCutOffBehindOneAddressIsLeft) {
 }
 
 TEST(Oracle, ACountThatIsHeldForAMomentIsALowerBound) {
-  EXPECT_EQ(play(make_misleading_history(4426092)).broken, std::vector<std::string>{});
+  expect_sound(make_misleading_history, {4426092});
 }
 
 TEST(Oracle, ALongDeadNodeIsNotAwaitedAfterAPartition) {
-  EXPECT_EQ(play(make_history_with_a_past(4425884)).broken, std::vector<std::string>{});
+  expect_sound(make_history_with_a_past, {4425884});
 }
 
 TEST(Oracle, ALeavingNodeIsStartedIfARangeOfTheProbeNeedsIt) {
@@ -164,15 +167,15 @@ TEST(Oracle, AReservedNodeIsStartedIfARangeOfTheProbeNeedsIt) {
 }
 
 TEST(Oracle, AGaugeThatANodeReportsAsItIsKilledIsATrueNumber) {
-  EXPECT_EQ(play(make_split_history(2702224672)).broken, std::vector<std::string>{});
+  expect_sound(make_split_history, {2702224672});
 }
 
 TEST(Oracle, BehindOneAddressASingleReadingOfGossipMakesNoNewPeak) {
-  EXPECT_EQ(play(make_misleading_history(2702225488)).broken, std::vector<std::string>{});
+  expect_sound(make_misleading_history, {2702225488});
 }
 
 TEST(Oracle, GaugesThatCountLostRangesDoNotEndTheDoubtBesideTwoFaults) {
-  EXPECT_EQ(play(make_history(2702223368)).broken, std::vector<std::string>{});
+  expect_sound(make_history, {2702223368});
 }
 
 TEST(Oracle, AllNodesAreIsolatedIfNoSideHasAMajority) {
@@ -186,12 +189,11 @@ TEST(Oracle, AllNodesAreIsolatedIfNoSideHasAMajority) {
 }
 
 TEST(Oracle, WithoutCountsOfConnectionsAStatusThatHangsEndsTheGoodNews) {
-  EXPECT_EQ(play(make_history_with_a_past(1923847909)).broken, std::vector<std::string>{});
+  expect_sound(make_history_with_a_past, {1923847909});
 }
 
 TEST(Oracle, GaugesThatAreLeftOverFromAnOutageGiveNoCountWhileTestWritesStillFail) {
-  for (const std::uint64_t seed : {7608633U, 7609651U})
-    EXPECT_EQ(play(make_split_history(seed)).broken, std::vector<std::string>{}) << seed;
+  expect_sound(make_split_history, {7608633U, 7609651U});
 }
 
 TEST(Oracle, ASimulatedRangeResetsItsBreakerAndItsMovesReachMeta2) {
@@ -208,36 +210,35 @@ TEST(Oracle, TwoNodesThatMissOneWhichCannotStartAreNotSaidToMissEachOther) {
 }
 
 TEST(Oracle, NoYesForANewNodeInTheInstantInWhichItGetsVoters) {
-  EXPECT_EQ(play(make_history(2123)).broken, std::vector<std::string>{});
+  expect_sound(make_history, {2123});
 }
 
 TEST(Oracle, APlanKnowsOfAReplicaThatWasMadeWhileItWaitedForRenewals) {
-  EXPECT_EQ(play(make_history(2964)).broken, std::vector<std::string>{});
+  expect_sound(make_history, {2964});
 }
 
 TEST(Oracle, AnExporterThatStartsInAnOutageNamesNoMoreRangesThanThereAre) {
-  EXPECT_EQ(play(make_history_with_a_past(4'194'258'755)).broken, std::vector<std::string>{});
+  expect_sound(make_history_with_a_past, {4'194'258'755});
 }
 
 TEST(Oracle, APlanExpectsReplicasToReturnToARecommissionedNode) {
-  EXPECT_EQ(play(make_history(701'485'103)).broken, std::vector<std::string>{});
+  expect_sound(make_history, {701'485'103});
 }
 
 TEST(Oracle, TheUsualBacklogIsLearntAgainWhenMissingReplicasHaveCome) {
-  for (const std::uint64_t seed : {701'483'642U, 1'873'305'862U})
-    EXPECT_EQ(play(make_busy_history(seed)).broken, std::vector<std::string>{}) << seed;
+  expect_sound(make_busy_history, {701'483'642U, 1'873'305'862U});
 }
 
 TEST(Oracle, ADoubtFromTheStartOfARunCountsInFull) {
-  EXPECT_EQ(play(make_sly_history(701'485'460)).broken, std::vector<std::string>{});
+  expect_sound(make_sly_history, {701'485'460});
 }
 
 TEST(Oracle, NoYesWhenTheRecordOfANodeWithoutItsStoreArrivesBeforeItsNewStart) {
-  EXPECT_EQ(play(make_history(745)).broken, std::vector<std::string>{});
+  expect_sound(make_history, {745});
 }
 
 TEST(Oracle, GaugesFromBeforeACutEndedRaiseNoAlarmAfterIt) {
-  EXPECT_EQ(play(make_sly_history(7490)).broken, std::vector<std::string>{});
+  expect_sound(make_sly_history, {7490});
 }
 
 TEST(Oracle, BehindOneAddressARunCannotTellWhileNoNodeCanRenewItsRecord) {
@@ -390,7 +391,7 @@ TEST(Oracle, NoYesAtAFirstLookWhileASnapshotHasNoKnownReceiver) {
 }
 
 TEST(Oracle, NoYesAtAFirstLookWhileOldCountsHaveProbedFollowers) {
-  EXPECT_EQ(play(make_loaded_history(6570)).broken, std::vector<std::string>{});
+  expect_sound(make_loaded_history, {6570});
 }
 
 TEST(Oracle, NoYesAtAFirstLookJustAfterAnIsolation) {
@@ -463,7 +464,7 @@ TEST(Oracle, AFirstLookThatHasSeenABacklogCallsNothingHealed) { expect_sound({21
 TEST(Oracle, ACutThatTakesTheQuorumOfTestWritesIsRightlySuspected) { expect_sound({210'722'180}); }
 TEST(Oracle, AQuestionHasExpiredDescriptorsReadAgain) { expect_sound({794'036'129}); }
 TEST(Oracle, AQuestionFollowsALinkThatBeginsToFail) {
-  EXPECT_EQ(play(make_cut_history(794'030'767)).broken, std::vector<std::string>{});
+  expect_sound(make_cut_history, {794'030'767});
 }
 TEST(Oracle, NoYesAtAFirstLookByCountsFromBeforeAReturn) {
   expect_sound({10'770, 701'492'900, 1'836'185'395});
@@ -484,12 +485,7 @@ TEST(Oracle, AHeadlineCountsNoNodeAsLostThatOnlyAwaitsItsProof) {
 }
 
 TEST(Oracle, ANodeThatAwaitsItsProofIsNotLostBesideADeadOneEither) {
-  EXPECT_EQ(play(make_history_with_a_past(1'443'563'963)).broken, std::vector<std::string>{});
-}
-
-void expect_sound(History (*make)(std::uint64_t), std::initializer_list<std::uint64_t> seeds) {
-  for (const auto seed : seeds)
-    EXPECT_EQ(play(make(seed)).broken, std::vector<std::string>{}) << seed;
+  expect_sound(make_history_with_a_past, {1'443'563'963});
 }
 
 TEST(Oracle, AShortIsolationCountsAgainstANode) {
@@ -510,8 +506,7 @@ TEST(Oracle, NoPassWhileANodeThatSomebodyElseHasCutOffStillAnswers) { expect_sou
 TEST(Oracle, BehindOneAddressTheStatusIsReadWhenItIsDue) { expect_sound({1454, 3379, 5118}); }
 TEST(Oracle, AStoreIsNotMissingByTheStatusOfAnEarlierProcess) { expect_sound({5227}); }
 TEST(Oracle, BehindOneAddressAnUnknownRateIsNotZero) {
-  for (const std::uint64_t seed : {1285U, 8290U})
-    EXPECT_EQ(play(make_loaded_history(seed)).broken, std::vector<std::string>{}) << seed;
+  expect_sound(make_loaded_history, {1285U, 8290U});
 }
 TEST(Oracle, NoPassWhenANodeDiesBesideOneThatIsCutOff) { expect_sound({1778, 3542}); }
 TEST(Oracle, NoPassWhenNoNodeIsLiveForLong) { expect_sound({4667, 8297, 9539}); }
