@@ -14,6 +14,9 @@ namespace {
 
 /// A count of ranges rests on liveness records or gauges, which can be this old.
 constexpr milliseconds kCountLagsBy = timings::kRecordExpiredAfter;
+/// A node that is cut off still responds. Its record must expire, and stay so for longer than a
+/// lapse of all records, before it counts as lost.
+constexpr milliseconds kLossShowsWithin = kCountLagsBy + timings::kLivenessLapseMax;
 /// A range whose leaseholder is lost has another once the lease has expired. The lease of the
 /// liveness range may have to move first.
 constexpr milliseconds kLeasePauseMax = timings::kRecordHoldsMax + timings::kLivenessLapseMax;
@@ -125,7 +128,7 @@ void DowntimeMeter::follow_faults(const Sample& sample, const Incident& incident
 
 /// Returns when a loss of quorum can have begun, if the count at `quorum_at` did not show it yet.
 /// That is the start of the first fault which that count may have missed. If no fault explains the
-/// loss, it is as early as the facts behind that count can be.
+/// loss, its cause may be of the kind that shows latest.
 WallTime DowntimeMeter::earliest_start(WallTime quorum_at, WallTime lost_at) const {
   std::optional<WallTime> first;
   for (const auto& [id, cause] : causes_) {
@@ -134,7 +137,7 @@ WallTime DowntimeMeter::earliest_start(WallTime quorum_at, WallTime lost_at) con
       first = std::min(first.value_or(cause.began_at), cause.began_at);
   }
   if (first && !has_other_cause_ && !was_lost_before_) return *first;
-  return std::min(first.value_or(quorum_at), quorum_at - kCountLagsBy);
+  return std::min(first.value_or(quorum_at), quorum_at - kLossShowsWithin);
 }
 
 /// Returns until when the sample proves the loss that it counts. A node votes again some seconds
@@ -255,9 +258,8 @@ Outages DowntimeMeter::result(const std::vector<UnseenPeriod>& unseen, bool boun
   for (const auto& [from, to, what, why] : unseen) {
     if (what != UnseenPart::quorum && what != UnseenPart::everything) continue;
     is_possible |= bounds_unseen;
-    // Nodes that are cut off still respond, so they raise a doubt later than nodes that stop.
-    unknown.add_unseen({earliest_start(from - timings::kLivenessLapseMax, from),
-                        all.all_measured ? to : to + kServesAgainWithin});
+    unknown.add_unseen(
+        {earliest_start(from, from), all.all_measured ? to : to + kServesAgainWithin});
   }
   for (const auto& one : OutageTimes{silences_}.periods()) {
     unknown.add_unseen(
