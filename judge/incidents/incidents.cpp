@@ -73,9 +73,12 @@ void Incidents::take(Incident news, const Recent& recent, const std::vector<Node
 
 void Incidents::take_failure(WallTime since, const Recent& recent,
                              const std::vector<NodeView>& nodes) {
-  const auto& gone = recent.back().gone;
-  const auto is_gone = [&](const auto& node) { return gone.contains(node.first); };
-  const bool is_same = failed_.empty() ? gone.empty() : std::ranges::any_of(failed_, is_gone);
+  const Sample& now = recent.back();
+  const auto is_gone = [&](const auto& node) { return now.gone.contains(node.first); };
+  const auto is_replaced = [&](const auto& node) { return now.replaced.contains(node.first); };
+  // An isolation can show before its node does, so only other nodes prove another incident.
+  const bool is_same =
+      std::ranges::any_of(failed_, is_gone) || std::ranges::all_of(now.gone, is_replaced);
   if (!may_recur_ || !is_same) {
     may_recur_.reset();
     trackers.emplace_back(Incident{{}, {}, since}, recent, nodes);

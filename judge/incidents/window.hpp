@@ -16,7 +16,7 @@ inline constexpr std::chrono::minutes kLimit{10};
 inline constexpr std::chrono::seconds kHeardLate{30};
 /// The report of an unplanned incident ends after this time, and the next one begins.
 inline constexpr std::chrono::hours kUnplannedLimit{24};
-/// An unplanned incident goes on if one of its nodes fails again within this time of its end.
+/// An unplanned incident goes on if its failure may have recurred within this time of its end.
 inline constexpr std::chrono::minutes kFlapsWithin{2};
 
 /// Names what keeps a cluster from counting as healed, or a report from being complete.

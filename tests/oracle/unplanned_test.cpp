@@ -107,6 +107,12 @@ TEST(Oracle, TheOutageOfTwoIsolatedNodesIsNotLongerThanItsReportAllows) {
     play_unplanned(make_unplanned_history(seed), counts);
 }
 
+TEST(Oracle, AnIsolationThatShowsBeforeItsNodeContinuesTheLastIncident) {
+  Counts counts;
+  for (const auto seed : {2'478'600'642U, 2'478'600'744U})
+    play_unplanned(make_unplanned_history(seed), counts);
+}
+
 TEST(Oracle, AnUnplannedFailureGetsOneReportThatContainsItsOutage) {
   constexpr std::uint64_t kUsual = 30;
   const auto first = number_from("FAULTLINE_ORACLE_SEED", 1);
