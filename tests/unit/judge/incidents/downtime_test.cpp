@@ -194,7 +194,7 @@ TEST_F(OneTable, WithoutAFaultTheStartIsBoundedOnlyByAnEarlierCount) {
   const auto summary = [&] {
     return judged(record(0)).back().judgement.incident.value_or(IncidentView{}).summary;
   };
-  EXPECT_THAT(summary(), HasSubstr("unavailable for 25 to 43 s."));
+  EXPECT_THAT(summary(), HasSubstr("unavailable for 25 to 49 s."));
   first = 10;
   EXPECT_THAT(summary(), HasSubstr("unavailable for at least 20 s."));
 }
