@@ -261,10 +261,8 @@ Outages DowntimeMeter::result(const std::vector<UnseenPeriod>& unseen, bool boun
     unknown.add_unseen(
         {earliest_start(from, from), all.all_measured ? to : to + kServesAgainWithin});
   }
-  for (const auto& one : OutageTimes{silences_}.periods()) {
-    unknown.add_unseen(
-        {one.began_after.value_or(WallTime::min()), one.ended_by.value_or(WallTime::max())});
-  }
+  for (const auto& [began_after, from, to, ended_by] : OutageTimes{silences_}.periods())
+    unknown.add_unseen({began_after.value_or(WallTime::min()), ended_by.value_or(WallTime::max())});
   all.of_data.add(unknown);
   // A lease can move unnoticed between two checks, and in a range that is not measured. Such a
   // range may also have waited for any other that had no quorum.

@@ -75,12 +75,10 @@ void Incidents::take_failure(WallTime since, const Recent& recent,
                              const std::vector<NodeView>& nodes) {
   const Sample& now = recent.back();
   const auto is_gone = [&](const auto& node) { return now.gone.contains(node.first); };
-  const auto is_replaced = [&](const auto& node) { return now.replaced.contains(node.first); };
   // An isolation can show before its node does, so only other nodes prove another incident.
-  const bool is_same =
-      std::ranges::any_of(failed_, is_gone) || std::ranges::all_of(now.gone, is_replaced);
-  if (!may_recur_ || !is_same) {
-    may_recur_.reset();
+  const bool is_any_gone = !std::ranges::includes(now.replaced, std::views::keys(now.gone));
+  if (is_any_gone && std::ranges::none_of(failed_, is_gone)) may_recur_.reset();
+  if (!may_recur_) {
     trackers.emplace_back(Incident{{}, {}, since}, recent, nodes);
     return;
   }
