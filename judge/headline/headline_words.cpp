@@ -7,6 +7,7 @@
 
 #include "common/cluster/marks.hpp"
 #include "common/cluster/membership.hpp"
+#include "common/cluster/node_status.hpp"
 #include "common/cluster/problem_kinds.hpp"
 #include "common/report/answer.hpp"
 #include "judge/words.hpp"

@@ -4,10 +4,8 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 
 #include "common/cluster/snapshot.hpp"
-#include "common/cluster/timings.hpp"
 #include "exporter/observe/basis/impact_basis.hpp"
 #include "exporter/observe/healing/places.hpp"
 #include "exporter/observe/readings/readings.hpp"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "common/base/text.hpp"
 #include "common/cluster/membership.hpp"
 
 namespace faultline::observe {

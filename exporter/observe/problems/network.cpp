@@ -10,6 +10,7 @@
 #include "common/cluster/links.hpp"
 #include "common/cluster/node_status.hpp"
 #include "common/report/subjects.hpp"
+#include "exporter/observe/readings/readings.hpp"
 
 namespace faultline::observe {
 
