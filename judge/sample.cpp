@@ -141,6 +141,7 @@ Sample sample_of(const ClusterSnapshot& snapshot, milliseconds shift) {
     if (node.process.state == ProcessState::reachable || node.up == true)
       sample.responding.insert(node.id);
     if (status.gone) sample.gone[node.id] = status.code;
+    if (status.gone && !sample.replaced.contains(node.id)) sample.missed.insert(node.id);
     if (const auto symptom = symptom_of(node, snapshot)) sample.symptoms[node.id] = *symptom;
     if (!status.gone && !status.unsure) sample.up.push_back(node.id);
   }

@@ -86,6 +86,7 @@ struct Sample {
   std::set<NodeId> responding;
   /// The dead nodes that no range misses. A cluster may list them for years.
   std::set<NodeId> replaced;
+  std::set<NodeId> missed;  ///< The nodes that are gone and not replaced.
   bool none_live = false;
   bool none_responds = false;  ///< Either the nodes are away, or we are cut off from them.
   bool has_witness = true;     ///< Some node that answers is known by the word of a live one.

@@ -76,8 +76,7 @@ void Incidents::take_failure(WallTime since, const Recent& recent,
   const Sample& now = recent.back();
   const auto is_gone = [&](const auto& node) { return now.gone.contains(node.first); };
   // An isolation can show before its node does, so only other nodes prove another incident.
-  const bool is_any_gone = !std::ranges::includes(now.replaced, std::views::keys(now.gone));
-  if (is_any_gone && std::ranges::none_of(failed_, is_gone)) may_recur_.reset();
+  if (!now.missed.empty() && std::ranges::none_of(failed_, is_gone)) may_recur_.reset();
   if (!may_recur_) {
     trackers.emplace_back(Incident{{}, {}, since}, recent, nodes);
     return;

@@ -26,11 +26,8 @@ void RoutineWork::follow(const ClusterSnapshot& snapshot) {
 
 bool RoutineWork::sees_failure(const Sample& sample, const ClusterSnapshot& snapshot,
                                bool probe_fails) const {
-  const auto has_failed = [&](const auto& gone) {
-    return !nodes_.contains(gone.first) && !sample.replaced.contains(gone.first);
-  };
   return sample.without_quorum > 0 || sample.quorum == Quorum::suspected ||
-         std::ranges::any_of(sample.gone, has_failed) || sample.cuts ||
+         !std::ranges::includes(nodes_, sample.missed) || sample.cuts ||
          !snapshot.cluster.missing_stores.empty() || !snapshot.verdict.stuck_nodes.empty() ||
          (probe_fails && nodes_.empty());
 }
