@@ -261,8 +261,7 @@ Outages DowntimeMeter::result(const std::vector<UnseenPeriod>& unseen, bool boun
     unknown.add_unseen(
         {earliest_start(from, from), all.all_measured ? to : to + kServesAgainWithin});
   }
-  for (const auto& [began_after, from, to, ended_by] : OutageTimes{silences_}.periods())
-    unknown.add_unseen({began_after.value_or(WallTime::min()), ended_by.value_or(WallTime::max())});
+  for (const auto time : OutageTimes{silences_}.possible()) unknown.add_unseen(time);
   all.of_data.add(unknown);
   // A lease can move unnoticed between two checks, and in a range that is not measured. Such a
   // range may also have waited for any other that had no quorum.

@@ -35,6 +35,7 @@ class OutageTimes {
   /// Returns the outages in order. Those with no known break between them are one.
   [[nodiscard]] std::vector<OutagePeriod> periods() const;
   [[nodiscard]] const std::vector<TimeSpan>& sure() const { return sure_; }
+  [[nodiscard]] const std::vector<TimeSpan>& possible() const { return possible_; }
 
  private:
   // Each list is sorted and has no overlaps. `possible_` covers `sure_`, and has the least or the
