@@ -284,11 +284,11 @@ int run_up(UpFlags& flags, const ClusterFlags& given) {
   if (flags.probe) attachment->exporter_arguments.emplace_back("--collector.probe");
   const auto wiring = shared.wiring(*parts, *chaosd, run.folder);
   if (!wiring) return cannot(wiring.error());
+  const auto began = std::chrono::steady_clock::now();
   status = start_daemons(supervisor, *wiring, *attachment);
   if (!status && !supervisor.interrupt().seen()) return cannot(status.error());
   if (status) {
     supervisor.announce();
-    const auto began = std::chrono::steady_clock::now();
     print_addresses(run, *wiring, flags, launch::command_for(run, installation),
                     attachment->can_isolate);
     say_what_is_seen(supervisor, wiring->exporter_port);
