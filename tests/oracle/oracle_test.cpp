@@ -492,6 +492,7 @@ TEST(Oracle, AShortIsolationCountsAgainstANode) {
   expect_sound(make_flapping_history, {2'478'600'140, 2'478'600'185, 2'478'600'430, 2'478'600'655,
                                        2'478'601'970, 2'478'602'560, 2'478'602'595});
 }
+TEST(Oracle, OnePauseCountsOnceAgainstANode) { expect_sound({2'268'874'610}); }
 TEST(Oracle, AFirstLookCountsOnlyTheNodesThatItHasAsked) {
   expect_sound(make_lacking_history, {2'478'600'096, 2'478'600'419, 2'478'602'548});
 }

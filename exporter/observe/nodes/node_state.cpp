@@ -23,9 +23,9 @@ void follow_disturbances(NodeProof& proof, const NodeSigns& signs, ObserverTime 
                    .is_on_new_version = signs.is_new_version});
   };
   const bool is_disturbed = signs.is_disturbed || (proof.is_disturbed && !is_live(signs.shown));
-  // At rest, a record is read only some seconds after it has expired.
-  if (is_disturbed && !proof.is_disturbed)
-    begin(is_live(proof.state) ? signs.not_live_since.value_or(now) : now);
+  // At rest, a record is read only some seconds after it has expired. Disturbances never overlap.
+  const bool began_unseen = is_live(proof.state) && signs.not_live_since > proof.changed_at();
+  if (is_disturbed && !proof.is_disturbed) begin(began_unseen ? *signs.not_live_since : now);
   if (const auto at = signs.restarted_at) {
     if (all.empty() || all.back().has_start || *at > all.back().until + timings::kRecordHolds)
       begin(*at);

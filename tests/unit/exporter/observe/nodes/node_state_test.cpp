@@ -74,6 +74,17 @@ TEST(NextProof, AFailureCountsFromTheEndOfTheRecordAndALapseIsNone) {
   EXPECT_EQ(after_three(0s, 5s), unstable);
 }
 
+TEST(NextProof, AnOldRecordThatShowsAgainDoesNotRepeatItsFailure) {
+  Watched node;
+  const auto expired_at = node.now;
+  node.fail(down);
+  for (int times = 0; times < 2; ++times) {
+    node.show({not_live, {}, expired_at, true}, 1s);
+    EXPECT_EQ(node.show({}, 5s), up);
+  }
+  EXPECT_EQ(node.proof.disturbances.size(), 1U);
+}
+
 TEST(NextProof, FailuresAreForgottenAfterFifteenMinutes) {
   Watched node;
   node.fail(down);
