@@ -18,13 +18,7 @@ add_compile_options("$<$<CONFIG:Release>:-fmacro-prefix-map=${PROJECT_SOURCE_DIR
 add_compile_options($<$<CONFIG:Release>:-ffunction-sections>)
 add_link_options($<$<CONFIG:Release>:LINKER:--gc-sections>)
 
-find_program(CCACHE ccache)
-if(CCACHE)
-  # Checkouts share objects that contain no absolute path. Precompiled headers are compared by content.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
-    CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
-endif()
-
+include(cmake/cache.cmake)
 include(cmake/libraries.cmake)
 include(cmake/hardening.cmake)
 include(cmake/targets.cmake)

@@ -3,6 +3,9 @@ set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # There are none, and scanning would turn unity builds off.
+# Not -I, with which <CLI/CLI.hpp> would look into our folder cli on a file system that ignores case, as a Mac's does.
+# The libraries' folders get -isystem.
+set(CMAKE_INCLUDE_FLAG_CXX -iquote)
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 22)
   execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)

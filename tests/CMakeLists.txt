@@ -1,4 +1,5 @@
 faultline_library(faultline_test_main SOURCES support/test_main.cpp LINKS GTest::gmock faultline_metrics)
+target_compile_definitions(faultline_test_main PRIVATE FAULTLINE_CHECKOUT="${PROJECT_SOURCE_DIR}")
 
 # Unit, scenario and contract tests: one binary per part, only for parts that are built.
 add_subdirectory(unit/common)

@@ -3,6 +3,7 @@
 
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <memory>
 #include <string>
@@ -59,6 +60,7 @@ std::string select_tests_of(const std::string& path) {
 
 int main(int argc, char** argv) {
   testing::InitGoogleMock(&argc, argv);
+  std::filesystem::current_path(FAULTLINE_CHECKOUT);  // Tests name their files relative to it.
   const bool names_file = argc > 1 && argv[1][0] != '-';
   if (const auto problem = names_file ? select_tests_of(argv[1]) : ""; !problem.empty()) {
     std::fprintf(stderr, "%s\n", problem.c_str());

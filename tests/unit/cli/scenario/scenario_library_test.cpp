@@ -18,7 +18,7 @@ TEST(ScenarioLibrary, ANameIsAShippedScenarioAndAPathIsAFile) {
   EXPECT_THAT(scenario_path("lose-one-node", installed).error().message, HasSubstr("is missing"));
   const auto folder = prefix.path() + "/share/faultline/scenarios";
   std::filesystem::create_directories(prefix.path() + "/share/faultline");
-  std::filesystem::create_directory_symlink(FAULTLINE_SOURCE_DIR "/scenarios", folder);
+  std::filesystem::create_directory_symlink(std::filesystem::absolute("scenarios"), folder);
 
   for (const char* name : {"lose-one-node", "lose-one-node.yaml"}) {
     EXPECT_EQ(scenario_path(name, installed).value(), folder + "/lose-one-node.yaml");
