@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 4.4)
 include(cmake/defaults.cmake)
-project(faultline VERSION 0.9.0 LANGUAGES CXX)
+project(faultline VERSION 0.10.0 LANGUAGES CXX)
 
 include(cmake/compiler.cmake)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)

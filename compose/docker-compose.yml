@@ -180,7 +180,7 @@ services:
   # Runs once. Creates the tokens of the services below, unless they exist. It also builds chaosd's image: two services that build
   # one tag collide in containerd's image store.
   secrets:
-    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.9.0}
+    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.10.0}
     build:
       context: ..
       dockerfile: compose/images/Dockerfile
@@ -200,7 +200,7 @@ services:
 
   exporter: &exporter
     <<: *ours
-    image: ${FAULTLINE_EXPORTER_IMAGE:-faultline-exporter:0.9.0}
+    image: ${FAULTLINE_EXPORTER_IMAGE:-faultline-exporter:0.10.0}
     build:
       context: ..
       dockerfile: compose/images/Dockerfile
@@ -235,7 +235,7 @@ services:
 
   # Runs once. Shows which faults the kernel supports, and builds the image of chaosd's helpers.
   nethold:
-    image: ${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.9.0}
+    image: ${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.10.0}
     build:
       context: ..
       dockerfile: compose/images/Dockerfile
@@ -254,7 +254,7 @@ services:
   # FAULTLINE_CHAOSD_USER=10001:<group of the socket>.
   chaosd: &chaosd
     <<: *ours
-    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.9.0}
+    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.10.0}
     user: ${FAULTLINE_CHAOSD_USER:-0:0}
     security_opt: ["no-new-privileges:true", "label=disable"]  # SELinux denies the socket to a container with a label.
     stop_grace_period: 30s  # It takes up to 20 s to revert its faults.
@@ -268,7 +268,7 @@ services:
       FAULTLINE_RUNTIME: docker
       FAULTLINE_DOCKER_HOST: unix:///var/run/docker.sock
       FAULTLINE_DOCKER_LABEL: &label io.faultline.${FAULTLINE_NAME_PREFIX:-}compose-target
-      FAULTLINE_DOCKER_HELPER_IMAGE: "${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.9.0}"
+      FAULTLINE_DOCKER_HELPER_IMAGE: "${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.10.0}"
       FAULTLINE_EXPORTER_ADDRESS: "exporter:8095"
       FAULTLINE_STATE_DIR: /var/lib/faultline
     volumes:
@@ -284,13 +284,13 @@ services:
   # Reverts the faults if chaosd's container is killed or paused.
   watchdog: &watchdog
     <<: *ours
-    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.9.0}
+    image: ${FAULTLINE_CHAOSD_IMAGE:-faultline-chaosd:0.10.0}
     user: ${FAULTLINE_CHAOSD_USER:-0:0}
     security_opt: ["no-new-privileges:true", "label=disable"]
     stop_grace_period: 45s
     network_mode: none
     environment: {FAULTLINE_DOCKER_LABEL: *label}
-    command: [--watchdog, --state-dir=/var/lib/faultline, "--docker.helper-image=${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.9.0}"]
+    command: [--watchdog, --state-dir=/var/lib/faultline, "--docker.helper-image=${FAULTLINE_NETHOLD_IMAGE:-faultline-nethold:0.10.0}"]
     volumes: ["${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock", "chaosd-state:/var/lib/faultline"]
     labels: {io.faultline.role: watchdog}
     healthcheck: {disable: true}
@@ -300,7 +300,7 @@ services:
   # The only published port, on loopback.
   page: &page
     <<: *ours
-    image: ${FAULTLINE_PAGE_IMAGE:-faultline-page:0.9.0}
+    image: ${FAULTLINE_PAGE_IMAGE:-faultline-page:0.10.0}
     build:
       context: ..
       dockerfile: compose/images/page.Dockerfile
@@ -426,7 +426,7 @@ services:
     <<: *exporter
     profiles: [secure]
     # A tag of its own, because it builds the image, too: it may be started without the other exporter.
-    image: ${FAULTLINE_EXPORTER_IMAGE:-faultline-exporter:0.9.0-secure}
+    image: ${FAULTLINE_EXPORTER_IMAGE:-faultline-exporter:0.10.0-secure}
     environment:
       <<: *exporter-flags
       FAULTLINE_WEB_ALLOW_HOST: secure-exporter
@@ -471,7 +471,7 @@ services:
   secure-page:
     <<: *page
     profiles: [secure]
-    image: ${FAULTLINE_PAGE_IMAGE:-faultline-page:0.9.0-secure}
+    image: ${FAULTLINE_PAGE_IMAGE:-faultline-page:0.10.0-secure}
     ports: ["127.0.0.1:${FAULTLINE_SECURE_PORT:-8089}:8088"]
     environment:
       <<: *page-settings

@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: faultline-chaosd
-  version: 0.9.0
+  version: 0.10.0
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: |
     Injects faults into CockroachDB nodes and reverts them: at their deadline, on request, or when chaosd restarts

@@ -30,7 +30,7 @@ cockroachdb:
   podNames: []
 
 exporter:
-  image: faultline-exporter:0.9.0
+  image: faultline-exporter:0.10.0
   # More flags, such as --collector.probe for test writes that show what clients experience.
   args: []
   # Requires a token to reserve and release nodes: `operator` in the Secret RELEASE-exporter-tokens.
@@ -76,7 +76,7 @@ gate:
 # Breaks nodes on request, through Chaos Mesh. Only use it where an outage is acceptable.
 chaosd:
   enabled: false
-  image: faultline-chaosd:0.9.0
+  image: faultline-chaosd:0.10.0
   # Pods are targets if their StatefulSet, CrdbCluster or namespace has this label with the value "true".
   label: io.faultline.target
   # Adds a ClusterRole to read Kubernetes' nodes, so that disk faults are refused on machines other than amd64.
@@ -102,7 +102,7 @@ page:
   login: false
   # The same with a Secret of your own, which has the password's bcrypt hash under the key `hash`.
   loginSecret: ""
-  image: faultline-page:0.9.0
+  image: faultline-page:0.10.0
   # The host:port at which browsers open it. The default suits `kubectl port-forward`.
   host: localhost:8088
   resources:
