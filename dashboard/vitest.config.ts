@@ -1,5 +1,6 @@
 // Apart from vite.config.ts, so that building the web UI needs none of the devDependencies.
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { svelteTesting } from '@testing-library/svelte/vite';
 import { mergeConfig, type ViteUserConfig } from 'vitest/config';
 import type { Reporter } from 'vitest/node';
@@ -16,11 +17,27 @@ const skipLog: Reporter = {
   },
 };
 
+const all = 'test/**/*.test.ts';
+/** These render into the document and mock modules, so each needs an environment of its own. */
+const ofComponents = globSync(all, { cwd: import.meta.dirname }).filter((file) =>
+  readFileSync(join(import.meta.dirname, file), 'utf8').includes('@testing-library/svelte'),
+);
+
 const tests: ViteUserConfig = {
-  plugins: [svelteTesting()],
   test: {
     environment: 'happy-dom',
-    include: ['test/**/*.test.ts'],
+    projects: [
+      // Setting up an environment takes longer than most files of tests, so those share one.
+      {
+        extends: true,
+        test: { name: 'shared', include: [all], exclude: ofComponents, isolate: false },
+      },
+      {
+        extends: true,
+        plugins: [svelteTesting()],
+        test: { name: 'components', include: ofComponents },
+      },
+    ],
     setupFiles: ['test/setup.ts'],
     restoreMocks: true,
     reporters: ['default', skipLog],
