@@ -20,6 +20,7 @@ def commands_by_mark():
     commands["installation"] = "`tools/test --only installations`"
     if is_simulated():
         commands["real_server"] = "`make test-all` with COCKROACH_BINARY or COCKROACH_IMAGE"
+        commands["repeats_oracle"] = "the oracle, and `tools/real_server`"
     return commands
 
 

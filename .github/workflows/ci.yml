@@ -147,7 +147,7 @@ jobs:
       fail-fast: false
       matrix:
         version: [v23.2.15, v25.4.11, v26.2.1, v26.4.1]
-        part: [capture, compose, states, scenarios]
+        part: [answers, capture, compose, states, scenarios]
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     container:

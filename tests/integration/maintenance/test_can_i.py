@@ -87,6 +87,7 @@ def bank(tmp_path_factory):
         cluster.close()
 
 
+@pytest.mark.repeats_oracle
 def test_the_answer_is_what_happens(bank):
     cluster = bank.cluster
     id_of = truth.node_ids(cluster.nodes)

@@ -126,6 +126,7 @@ def test_a_node_that_was_just_cut_off_is_not_relied_on_without_word_from_chaosd(
     assert not answer or answer["answer"] != "yes", answer
 
 
+@pytest.mark.repeats_oracle
 def test_a_node_that_drains_is_never_relied_on(calm):
     stand, _, third = calm
     stand.cluster.terminate(2)

@@ -3,6 +3,8 @@
 import itertools
 import time
 
+import pytest
+
 import picture
 import truth
 import wire
@@ -31,6 +33,7 @@ def keep_one_replica(cluster):
     until(is_there, 120, "the table has one replica", every=0.5)
 
 
+@pytest.mark.repeats_oracle
 def test_without_descriptors_the_loss_of_an_only_replica_does_not_pass(tmp_path):
     with Watched(tmp_path, exporter_extra=["--no-collector.placement"]) as stand:
         create_table(stand.cluster.node(1))
@@ -82,6 +85,7 @@ def test_fewer_replicas_end_the_good_news_before_the_next_regular_read(tmp_path)
         assert "any one node" not in state["judgement"]["headline"]["title"]
 
 
+@pytest.mark.repeats_oracle
 def test_the_timeline_gives_a_true_count_of_lost_ranges_or_a_lower_bound(tmp_path):
     with Stand(tmp_path, nodes=5, with_chaosd=False, time_scale=4) as stand:
         first = stand.cluster.node(1)

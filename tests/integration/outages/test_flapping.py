@@ -12,6 +12,7 @@ from cluster import Stand, until
 from faultline_cli import faultline
 
 
+@pytest.mark.repeats_oracle
 def test_no_stop_relies_on_a_node_that_was_isolated_three_times(tmp_path):
     if why := network.why_not():
         pytest.skip(why)

@@ -100,6 +100,7 @@ def test_the_forecast_names_nodes_and_counts_by_them(two_stores):
     assert answer.status in (400, 422) and "nodes" in answer.text, answer
 
 
+@pytest.mark.repeats_oracle
 def test_with_a_node_both_of_its_stores_are_gone(two_stores):
     at_rest = picture.await_settled(two_stores)
     owners = store_owners(two_stores)

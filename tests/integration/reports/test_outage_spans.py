@@ -185,6 +185,7 @@ def bank(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Bank]:
         yield running
 
 
+@pytest.mark.repeats_oracle
 class TestFaultsOfChaosd:
     @pytest.mark.parametrize("kind", ["kill", "pause"] + ["net.partition"] * is_simulated())
     def test_the_span_contains_what_clients_met(self, bank: Bank, kind: str) -> None:
