@@ -109,7 +109,7 @@ TEST(Oracle, TheOutageOfTwoIsolatedNodesIsNotLongerThanItsReportAllows) {
 
 TEST(Oracle, AnIsolationThatShowsBeforeItsNodeContinuesTheLastIncident) {
   Counts counts;
-  for (const auto seed : {2'478'600'642U, 2'478'600'744U})
+  for (const auto seed : {2'478'600'642U, 2'478'600'744U, 2'478'601'545U, 2'478'602'757U})
     play_unplanned(make_unplanned_history(seed), counts);
 }
 
