@@ -22,8 +22,8 @@ soak:          ; @tools/testing/soak
 ## make bench          run the benchmarks
 bench:         ; @tools/install_deps build test docker && tools/build bench page e2e && exec bench/run
 ##
-## make test-all       run everything that a release must pass
-test-all:      ; @tools/install_deps demo build test && FAULTLINE_WERROR=ON tools/test quick,submission release
+## make test-all       run everything that a release must pass, or continue an interrupted run
+test-all:      ; @tools/install_deps demo build test && FAULTLINE_WERROR=ON tools/test --continue quick,submission release
 ## make rehearsal      rehearse the tests for real servers with the simulator
 rehearsal:     ; @tools/testing/rehearse 25.4 && tools/testing/rehearse 22.2 compose
 ## make current-linux  run the tests in a virtual machine with a current kernel

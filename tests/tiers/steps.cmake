@@ -6,30 +6,49 @@ execute_process(COMMAND ${root}/tools/compilers OUTPUT_VARIABLE compilers OUTPUT
 # The options with which a step configures a preset. FAULTLINE_WERROR=ON makes warnings errors.
 set(with_tests "-DFAULTLINE_TESTS=ON \${FAULTLINE_WERROR:+-DFAULTLINE_WERROR=$FAULTLINE_WERROR}")
 
+# What the steps share: the processor in percent of a core, and ranges of ports. tools/test hands this file to CTest.
+math(EXPR capacity "100 * ${cores}")
+set(port_ranges)
+foreach(first RANGE 15000 29000 2000)
+  math(EXPR end "${first} + 2000")
+  list(APPEND port_ranges "{\"id\": \"${first}_${end}\"}")
+endforeach()
+list(JOIN port_ranges ", " port_ranges)
+file(WRITE ${PROJECT_BINARY_DIR}/resources.json "{\"version\": {\"major\": 1, \"minor\": 0},
+  \"local\": [{\"processor\": [{\"id\": \"0\", \"slots\": ${capacity}}], \"ports\": [${port_ranges}]}]}\n")
+
 # step(name [options] COMMAND ...) adds a step to the tier that the variable `tier` names.
 #
-#   TIER name       another tier than that
-#   GROUP name      another name by which `tools/test --only` selects it
-#   NEEDS step...   these steps run first, in any tier, and must pass
-#   AFTER step...   if these steps run too, they end first
-#   LOAD number     its share of the machine, which has 13; the default is 1
-#   COMPUTES        it can fill every core, so only one such step runs at a time
-#   IDLE            it has no deadlines, so it gets only what the other steps leave of the processor
-#   STARTS preset   it starts the programs of that preset, or those of FAULTLINE_BUILD, on ports of its own
-#   ENGINE          it needs a Docker Engine
-#   IF command      it is skipped if this command fails, whose output is the reason
+#   GROUP name       another name by which `tools/test --only` selects it
+#   NEEDS step...    these steps run first, in any tier, and must pass
+#   AFTER step...    if these steps run too, they end first
+#   REPEATED_IN tier a step of that tier finds all that this one finds, so this one is left out when that tier runs too
+#   STARTS preset    it starts the programs of that preset, or those of FAULTLINE_BUILD, on ports of its own
+#   ENGINE           it needs a Docker Engine
+#   IF command       it is skipped if this command fails, whose output is the reason
+#
+# One of these says what it needs of the processor. A step with none of them only installs something.
+#
+#   LOAD percent     it has deadlines, and needs this much of one core. Such steps run together as far as the cores suffice.
+#   ALONE            it compiles, or can fill every core. It runs beside no other such step, and beside no step with a LOAD.
+#   IDLE             it has no deadlines and compiles nothing, so it runs at the lowest priority beside any step
+#
+# The steps of the tier `preparation` test nothing, and a continued run repeats them, because later steps need what they leave behind.
 #
 # Of the steps that can begin, those that others wait for begin first, and then those that are defined first. A step whose load does not
 # fit is passed over, so it can wait for as long as smaller steps are left.
 function(step name)
-  cmake_parse_arguments(PARSE_ARGV 1 ARG "COMPUTES;IDLE;ENGINE" "TIER;GROUP;LOAD;STARTS;IF" "NEEDS;AFTER;COMMAND")
-  if(ARG_TIER)
-    set(tier ${ARG_TIER})
-  endif()
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "ALONE;IDLE;ENGINE" "GROUP;LOAD;REPEATED_IN;STARTS;IF" "NEEDS;AFTER;COMMAND")
   add_test(NAME ${name} WORKING_DIRECTORY ${root}
-    COMMAND ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/run_step ${name} ${ARG_IDLE} ${ARG_ENGINE} "${ARG_IF}" ${ARG_COMMAND})
+    COMMAND ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/run_step ${name} "${tier}" ${ARG_IDLE} ${ARG_ENGINE} "${ARG_IF}" ${ARG_COMMAND})
+  set(resources)
+  if(ARG_ALONE OR ARG_LOAD GREATER capacity)
+    list(APPEND resources processor:${capacity})
+  elseif(ARG_LOAD)
+    list(APPEND resources processor:${ARG_LOAD})
+  endif()
   if(ARG_STARTS)
-    set_tests_properties(${name} PROPERTIES RESOURCE_GROUPS ports:1)
+    list(APPEND resources ports:1)
     list(APPEND ARG_NEEDS npm)
     if("$ENV{FAULTLINE_BUILD}" STREQUAL "")
       set_tests_properties(${name} PROPERTIES ENVIRONMENT FAULTLINE_BUILD=${root}/build/${ARG_STARTS})
@@ -38,16 +57,18 @@ function(step name)
       list(APPEND ARG_AFTER demo-build release-build)
     endif()
   endif()
-  if(ARG_COMPUTES)
-    set_tests_properties(${name} PROPERTIES RESOURCE_LOCK processor)
+  if(resources)
+    list(JOIN resources "," resources)
+    set_tests_properties(${name} PROPERTIES RESOURCE_GROUPS ${resources})
   endif()
-  if(ARG_LOAD)
-    set_tests_properties(${name} PROPERTIES PROCESSORS ${ARG_LOAD})
+  set(labels ${tier} ${name} ${ARG_GROUP})
+  if(ARG_REPEATED_IN)
+    list(APPEND labels repeated-in-${ARG_REPEATED_IN})
   endif()
   get_directory_property(earlier TESTS)
   list(LENGTH earlier count)
   math(EXPR cost "10000 - ${count}")
-  set_tests_properties(${name} PROPERTIES LABELS "${tier};${name};${ARG_GROUP}" FIXTURES_SETUP ${name} FIXTURES_REQUIRED "${ARG_NEEDS}"
+  set_tests_properties(${name} PROPERTIES LABELS "${labels}" FIXTURES_SETUP ${name} FIXTURES_REQUIRED "${ARG_NEEDS}"
     DEPENDS "${ARG_AFTER}" COST ${cost} SKIP_RETURN_CODE 77 TIMEOUT 7200)
 endfunction()
 
@@ -78,6 +99,6 @@ endfunction()
 
 # compile_step(name preset "target..." [options of step]) compiles tests of a preset.
 function(compile_step name preset targets)
-  step(${name} COMPUTES IDLE ${ARGN} COMMAND sh -c
+  step(${name} ALONE ${ARGN} COMMAND sh -c
     "cmake --preset ${preset} ${with_tests} && cmake --build build/${preset} --parallel ${compilers} --target ${targets}")
 endfunction()

@@ -1,5 +1,6 @@
 """tools/test, unit_tests and build on a small project, with real pytest, ctest and GoogleTest."""
 
+import collections
 import os
 import re
 import shutil
@@ -37,9 +38,10 @@ add_dependencies(faultline faultline-exporter faultline-chaosd crdbsim)
 STEPS = """
 step(tools COMMAND ${pytest} tests/tools)
 step(unit COMMAND tools/testing/unit_tests)
-step(demo-build IDLE COMMAND nice)
+step(demo-build ALONE COMMAND nice)
 step(live STARTS demo COMMAND sh -c "echo $(nice) $FAULTLINE_BUILD $FAULTLINE_TEST_PORTS")
-step(release-build IDLE COMMAND false)
+step(background IDLE COMMAND nice)
+step(release-build ALONE COMMAND false)
 step(unbuilt STARTS release COMMAND touch tested)
 step(kernel IF "! echo this kernel lacks it" COMMAND false)
 step(root IF "! echo it needs root" COMMAND false)
@@ -51,6 +53,19 @@ set(tier first)
 step(broken COMMAND false)
 set(tier second)
 step(later AFTER broken COMMAND true)
+step(stand-in REPEATED_IN first COMMAND true)
+set(tier crowd)
+math(EXPR half "${capacity} / 2")
+foreach(name a b c)
+  step(waits-${name} LOAD ${half} COMMAND sh -c "echo +waits >>crowd; sleep 1; echo -waits >>crowd")
+  step(builds-${name} ALONE COMMAND sh -c "echo +builds >>crowd; sleep 1; echo -builds >>crowd")
+endforeach()
+set(tier preparation)
+step(prepare COMMAND sh -c "echo prepare >>build/ran")
+set(tier long)
+step(passes NEEDS prepare COMMAND sh -c "echo passes >>build/ran")
+step(may-fail AFTER passes COMMAND sh -c "echo may-fail >>build/ran && test ! -e build/fail")
+step(hangs AFTER may-fail COMMAND sh -c "echo hangs >>build/ran && test -e build/end || sleep 600")
 """
 MAIN = """
 #include <fstream>
@@ -103,6 +118,7 @@ def run_step(project, step, ci, **variables):
         ("skip('this kernel has no netem')", True, 0, "test_one: this kernel has no netem"),
         ("soak", True, 0, "ELSEWHERE tests/tools/test_one.py::test_one: `make soak`"),
         ("podman", True, 0, "test_one: `tools/test --only podman`"),
+        ("repeats_oracle", True, 0, "test_one: the oracle, and `tools/real_server`"),
         ("real_server", True, 0, "test_one: `make test-all` with COCKROACH_BINARY"),
     ],
 )
@@ -126,10 +142,27 @@ def test_a_test_that_is_left_out_runs_when_its_mark_is_asked_for(project):
     assert "1 passed" in subprocess.check_output(command, cwd=project, text=True)
 
 
-def test_a_build_comes_first_and_gives_way_to_tests_in_real_time(project):
+def test_a_build_comes_first_and_only_an_idle_step_gives_way(project):
     code, _, log = run_step(project, "live", ci=True)
     assert code == 0 and log == f"{os.nice(0)} {project}/build/demo 15000-17000\n"
-    assert log_of(project, "demo-build") == "19\n"
+    assert log_of(project, "demo-build") == f"{os.nice(0)}\n"
+    assert run_step(project, "background", ci=True)[2] == "19\n"
+
+
+def test_no_compiler_runs_beside_another_step_and_loads_do_not_exceed_the_cores(project):
+    assert run_step(project, "crowd", ci=True)[0] == 0
+    changes = (project / "crowd").read_text().split()
+    running = collections.Counter()
+    for change in changes:
+        running[change[1:]] += 1 if change[0] == "+" else -1
+        assert running["waits"] <= 2
+        assert running["builds"] == 0 or running.total() == 1
+    assert len(changes) == 12
+
+
+def test_a_run_ends_with_its_slowest_steps(project):
+    _, output, _ = run_step(project, "waits-a", ci=True)
+    assert re.search(r"The slowest steps:\n.*\n +[1-9]\d* +\d+  waits-a\n$", output), output
 
 
 def test_programs_that_did_not_build_are_not_tested(project):
@@ -153,6 +186,65 @@ def test_tiers_share_one_run_in_which_a_failure_stops_no_other_step(project):
     done = subprocess.run([project / "tools/test", "first,second"], capture_output=True, text=True)
     assert done.returncode == 1 and "1 tests failed out of 2" in done.stdout, done.stdout
     assert re.search(r"Test +#\d+: later \.+ +Passed", done.stdout), done.stdout
+
+
+def test_a_step_is_left_out_only_beside_the_tier_that_repeats_it(project):
+    def output_of(*tiers):
+        return subprocess.run([project / "tools/test", *tiers], capture_output=True).stdout
+
+    assert b"stand-in" in output_of("second")
+    assert b"stand-in" not in output_of("second", "first")
+
+
+def commit_all(project):
+    git = ["git", "-C", project, "-c", "user.name=test", "-c", "user.email=test@example.invalid"]
+    subprocess.run([*git, "add", "--all"], check=True)
+    options = ["--quiet", "--no-gpg-sign", "--allow-empty", "--message=all"]
+    subprocess.run([*git, "commit", *options], check=True)
+
+
+class TestContinuing:
+    @pytest.fixture(autouse=True)
+    def clean_commit(self, project):
+        self.project, self.build = project, project / "build"
+        self.command = ["env", "--default-signal", project / "tools/test", "--continue", "long"]
+        self.build.mkdir(exist_ok=True)
+        for name in ("fail", "end"):
+            (self.build / name).unlink(missing_ok=True)
+        commit_all(project)
+
+    def interrupt(self, how=signal.SIGINT):
+        (self.build / "ran").write_text("")
+        with subprocess.Popen(self.command, start_new_session=True) as run:
+            assert wait_until(lambda: "hangs" in (self.build / "ran").read_text(), 300)
+            os.killpg(run.pid, how)
+
+    def finish(self):
+        """Returns the exit code of a run, and the steps that it has started."""
+        (self.build / "ran").write_text("")
+        (self.build / "end").touch()
+        return subprocess.run(self.command).returncode, (self.build / "ran").read_text().split()
+
+    @pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGHUP, signal.SIGKILL])
+    def test_only_preparations_and_unfinished_steps_run_and_then_a_new_run_begins(self, how):
+        self.interrupt(how)
+        assert run_step(self.project, "background", ci=False)[0] == 0
+        assert self.finish() == (0, ["prepare", "hangs"])
+        assert self.finish() == (0, ["prepare", "passes", "may-fail", "hangs"])
+
+    def test_a_step_that_failed_gets_no_second_try(self):
+        (self.build / "fail").touch()
+        self.interrupt()
+        (self.build / "fail").unlink()
+        assert self.finish() == (1, ["prepare", "hangs"])
+
+    @pytest.mark.parametrize("is_committed", [True, False])
+    def test_after_a_change_every_step_runs(self, is_committed):
+        self.interrupt()
+        (self.project / f"change-{is_committed}").touch()
+        if is_committed:
+            commit_all(self.project)
+        assert self.finish() == (0, ["prepare", "passes", "may-fail", "hangs"])
 
 
 def test_a_build_shows_how_many_of_its_steps_are_done(project):
@@ -190,9 +282,7 @@ def test_a_file_without_tests_does_not_pass(project):
 
 def test_a_change_to_one_part_runs_only_its_label_except_in_ci(project):
     (project / "answer.txt").write_text("yes")
-    git = ["git", "-C", project, "-c", "user.name=test", "-c", "user.email=test@example.invalid"]
-    subprocess.run([*git, "add", "--all"], check=True)
-    subprocess.run([*git, "commit", "--quiet", "--no-gpg-sign", "--message=all"], check=True)
+    commit_all(project)
     assert "100% tests passed out of 2" in run_step(project, "unit", ci=False)[2]
     (project / "judge").mkdir()
     (project / "judge/rule.cpp").write_text("int rule;\n")
