@@ -1,5 +1,7 @@
 #!/usr/bin/env -S sh -c 'exec "$(dirname "$0")/../../tools/python" "$0" "$@"'
-"""Writes a set of fixtures with the programs of FAULTLINE_BUILD (build/dev). Takes a minute."""
+"""Writes a set of fixtures with the programs of FAULTLINE_BUILD (build/dev).
+
+That takes a minute, or three with --unplanned."""
 
 import argparse
 import json
@@ -8,6 +10,7 @@ import pathlib
 import shutil
 import sys
 import tempfile
+import time
 from typing import Any
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -28,17 +31,22 @@ def experiment(api: wire.Chaos, name: str, target: str, seconds: int, **more: An
     return f"experiments/{answer.json['id']}"
 
 
+def save_report(folder: pathlib.Path, exporter: cluster.Daemon) -> None:
+    """Waits until the only report is stored, and saves it with its recording."""
+    reports = folder / "recorder/reports"  # Each has its replay beside it, as .ndjson.gz.
+    [stored] = until(lambda: list(reports.glob("*.json.gz")), 300, "a report is stored")
+    name = stored.name.partition("-")[2].removesuffix(".json.gz")
+    (folder / "report.json").write_bytes(wire.call(f"{exporter.url}/api/v1/reports/{name}").body)
+    (folder / "recording.ndjson").write_bytes(wire.call(f"{exporter.url}/api/v1/recording").body)
+
+
 def write_report(folder: pathlib.Path, api: wire.Chaos, exporter: cluster.Daemon) -> None:
     until(
         lambda: ((wire.state(exporter)["ledger"] or {}).get("read_back") or 0) > 40, 60, "it probes"
     )
     done = experiment(api, "done once", "crdb-1", 2, expect={"writes_lost": 0})
     until(lambda: api.get(done).json["state"] == "done", 60, "the experiment is done")
-    reports = folder / "recorder/reports"  # Each has its replay beside it, as .ndjson.gz.
-    [stored] = until(lambda: list(reports.glob("*.json.gz")), 120, "a report is stored")
-    name = stored.name.partition("-")[2].removesuffix(".json.gz")
-    (folder / "report.json").write_bytes(wire.call(f"{exporter.url}/api/v1/reports/{name}").body)
-    (folder / "recording.ndjson").write_bytes(wire.call(f"{exporter.url}/api/v1/recording").body)
+    save_report(folder, exporter)
 
 
 def write_answers(folder: pathlib.Path, api: wire.Chaos) -> None:
@@ -98,18 +106,45 @@ def write_all(folder: pathlib.Path) -> None:
             target.close()
 
 
+def write_unplanned(folder: pathlib.Path) -> None:
+    """Kills two of three nodes without chaosd, and starts them again."""
+    nodes = cluster.Cluster(folder)
+    exporter = cluster.exporter(folder, nodes.nodes, extra=[f"--recorder.dir={folder}/recorder"])
+    try:
+        nodes.start()
+        exporter.start(ready="/-/ready", seconds=60)
+        until(lambda: wire.state(exporter)["verdict"]["can_lose_nodes"] == 1, 300, "all is well")
+        for number in (2, 3):
+            nodes.kill(number)
+        until(lambda: wire.state(exporter)["ranges_unavailable"], 120, "data is unavailable")
+        time.sleep(15)  # The length of the outage.
+        for number in (2, 3):
+            nodes.restart(number)
+        save_report(folder, exporter)
+    finally:
+        exporter.kill()
+        nodes.close()
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("name", help="of a new folder in fixtures/")
-    into = HERE / "fixtures" / parser.parse_args().name
+    parser.add_argument("--unplanned", action="store_true", help="of a failure without chaosd")
+    chosen = parser.parse_args()
+    into = HERE / "fixtures" / chosen.name
     if into.exists():
         parser.error(f"{into} exists, and a set is never changed")
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
-        write_all(folder)
-        for part in ("chaosd-state", "recorder"):
-            shutil.copytree(folder / part, into / part, ignore=shutil.ignore_patterns("*lock"))
-        for part in ("chaosd-answers.json", "recording.ndjson", "report.json"):
+        locks = shutil.ignore_patterns("*lock")
+        if chosen.unplanned:
+            write_unplanned(folder)
+        else:
+            write_all(folder)
+            shutil.copytree(folder / "chaosd-state", into / "chaosd-state", ignore=locks)
+            shutil.copy(folder / "chaosd-answers.json", into)
+        shutil.copytree(folder / "recorder", into / "recorder", ignore=locks)
+        for part in ("recording.ndjson", "report.json"):
             shutil.copy(folder / part, into)
 
 
