@@ -27,7 +27,7 @@ step(packages AFTER basic-packages COMMAND tools/install_deps build test)
 step(npm NEEDS basic-packages AFTER packages COMMAND tools/build page npm e2e)
 step(conda-tools IF "command -v micromamba || ! echo micromamba is not installed" COMMAND tools/testing/conda_tools)
 step(demo-build ALONE NEEDS basic-packages AFTER packages COMMAND tools/build demo)
-compile_step(ctest-build demo quick_tests NEEDS demo-build npm)
+compile_step(ctest-build demo quick_tests NEEDS demo-build)
 compile_step(submission-build demo "oracle nethold chaosd_crashing" NEEDS ctest-build)
 # After `engine` has installed packages, Ninja would configure the folder again, and so disturb the tests that install from it.
 step(release-build ALONE NEEDS packages npm AFTER demo-build engine
@@ -43,7 +43,7 @@ step(engine-stop COMMAND tools/engine/dockerd stop build/docker)
 set_tests_properties(engine-stop PROPERTIES FIXTURES_CLEANUP engine)
 
 set(tier quick)
-step(ctest ALONE NEEDS ctest-build COMMAND ${ctest} build/demo -L ${units})
+step(ctest ALONE NEEDS ctest-build npm COMMAND ${ctest} build/demo -L ${units})
 step(e2e-main ${in_browser} AFTER ctest COMMAND env "FAULTLINE_E2E_JOURNEYS=node is killed|browser reported" ${browser})
 step(page LOAD 80 NEEDS npm AFTER ctest COMMAND ${vitest} --maxWorkers=50%)
 
@@ -82,7 +82,7 @@ area_step(probe integration/probe/test_stored_probe.py OPTIONS ${area})
 area_step(manual integration/manual/test_manual.py integration/manual/test_manual_paths.py OPTIONS ${area})
 area_step(packaging integration/packaging/test_install.py integration/packaging/test_compose_file.py
   OPTIONS ${area} NEEDS submission-build)
-step(contracts LOAD 100 NEEDS ctest-build ${after_unit} COMMAND ${ctest} build/demo/tests -LE "${units}|^oracle$")
+step(contracts LOAD 100 NEEDS ctest-build npm ${after_unit} COMMAND ${ctest} build/demo/tests -LE "${units}|^oracle$")
 step(rules-together ALONE REPEATED_IN release NEEDS packages npm conda-tools ${after_unit} COMMAND tools/lint --together)
 step(gcc-syntax ALONE REPEATED_IN release NEEDS packages ${after_unit} COMMAND tools/checks/check_gcc)
 
