@@ -45,7 +45,9 @@ function(faultline_library name)
   target_link_libraries(${name} PUBLIC ${ARG_LINKS})
 endfunction()
 
-# What ctest runs, without the programs that no test starts. `quick_tests` also leaves out the oracle.
+# What ctest runs, without the programs that no test starts. `quick_tests` also leaves out the oracle, and `unit_tests`, which
+# `make test` builds, the contract tests too.
+add_custom_target(unit_tests)
 add_custom_target(quick_tests)
 add_custom_target(tests)
 add_dependencies(tests quick_tests)
@@ -89,6 +91,9 @@ function(faultline_test name)
     add_dependencies(tests ${name})
   else()
     _faultline_quick_test(${name})
+  endif()
+  if(ARG_LABEL MATCHES "^(unit|scenario)$")
+    add_dependencies(unit_tests ${name})
   endif()
   get_filename_component(part ${CMAKE_CURRENT_SOURCE_DIR} NAME)
   list(FILTER ARG_SOURCES INCLUDE REGEX "_test\\.cpp$")

@@ -27,8 +27,8 @@ step(packages AFTER basic-packages COMMAND tools/install_deps build test)
 step(npm NEEDS basic-packages AFTER packages COMMAND tools/build page npm e2e)
 step(conda-tools IF "command -v micromamba || ! echo micromamba is not installed" COMMAND tools/testing/conda_tools)
 step(demo-build ALONE NEEDS basic-packages AFTER packages COMMAND tools/build demo)
-compile_step(ctest-build demo quick_tests NEEDS demo-build)
-compile_step(submission-build demo "oracle nethold chaosd_crashing" NEEDS ctest-build)
+compile_step(ctest-build demo unit_tests NEEDS demo-build)
+compile_step(submission-build demo "tests nethold chaosd_crashing" NEEDS ctest-build)
 # After `engine` has installed packages, Ninja would configure the folder again, and so disturb the tests that install from it.
 step(release-build ALONE NEEDS packages npm AFTER demo-build engine
   COMMAND sh -c "cmake --preset release ${with_tests} && tools/build programs")
@@ -82,7 +82,7 @@ area_step(probe integration/probe/test_stored_probe.py OPTIONS ${area})
 area_step(manual integration/manual/test_manual.py integration/manual/test_manual_paths.py OPTIONS ${area})
 area_step(packaging integration/packaging/test_install.py integration/packaging/test_compose_file.py
   OPTIONS ${area} NEEDS submission-build)
-step(contracts LOAD 100 NEEDS ctest-build npm ${after_unit} COMMAND ${ctest} build/demo/tests -LE "${units}|^oracle$")
+step(contracts LOAD 100 NEEDS submission-build npm ${after_unit} COMMAND ${ctest} build/demo/tests -LE "${units}|^oracle$")
 step(rules-together ALONE REPEATED_IN release NEEDS packages npm conda-tools ${after_unit} COMMAND tools/lint --together)
 step(gcc-syntax ALONE REPEATED_IN release NEEDS packages ${after_unit} COMMAND tools/checks/check_gcc)
 
