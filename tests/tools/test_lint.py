@@ -115,6 +115,27 @@ def test_another_checkout_shares_what_passed_until_a_header_changes(copy, cache,
     assert "modernize-use-nullptr" in lint(other, *files).stdout
 
 
+def test_a_folder_adds_checks_for_its_own_files_only(copy):
+    check = "modernize-use-designated-initializers"
+    point = "#pragma once\n\nstruct Point {\n  int x;\n  int y;\n};\n"
+    files = {
+        "judge/strict/point.hpp": point,
+        "judge/strict/point.cpp": '#include "judge/strict/point.hpp"\n\n#include "judge/lax.hpp"\n',
+        "judge/lax.hpp": '#include "judge/strict/point.hpp"\n\ninline Point lax{1, 2};\n',
+        "judge/strict/corner.cpp": '#include "judge/strict/point.hpp"\n\nPoint corner{1, 2};\n',
+    }
+    (copy / "judge/strict").mkdir()
+    for name, text in files.items():
+        (copy / name).write_text(text)
+    assert lint(copy, *files).returncode == 0
+    (copy / "judge/strict/.clang-tidy").write_text(f"InheritParentConfig: true\nChecks: {check}\n")
+    for flags in ([], ["--together"]):
+        said = lint(copy, *flags, *files).stdout
+        assert re.findall(rf"(\w+\.[ch]pp):.*{check}", said) == ["corner.cpp"], said
+    (copy / "judge/strict/corner.cpp").write_text(COPIED.format(""))
+    assert BY_VALUE in lint(copy, *files).stdout, "the checks of the root still hold"
+
+
 def test_a_file_that_does_not_exist_is_refused(copy):
     done = lint(copy, "cli/absent.cpp")
     assert done.returncode == 2 and "cli/absent.cpp does not exist" in done.stderr

@@ -2,6 +2,8 @@
 
 Most checks spend their time on the same library headers in every file, so they see the files of a
 target together. A file with a finding is checked again alone, and only that result counts.
+
+A folder may have a `.clang-tidy` of its own, which holds for the files in and below that folder.
 """
 
 import collections
@@ -30,6 +32,8 @@ CHECKS_ALONE = (
 # Another file can also hide an unused forward declaration, but that check costs nearly as much as
 # all checks together. So only files that match this pattern get the full check alone.
 FORWARD_DECLARATION = re.compile(r"\b(class|struct|union) \w+;")
+# The first line of a finding. Its group is the file.
+FINDING = re.compile(r"^(\S[^:\n]*):\d+:\d+: (?:fatal )?error: ", re.MULTILINE)
 HUGE_PAGES = "GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864"
 
 
@@ -69,6 +73,18 @@ def with_includes(name: str) -> set[str]:
     return found
 
 
+def config_files(name: str) -> tuple[str, ...]:
+    """Returns the `.clang-tidy` files that hold for a file, the nearest first."""
+    candidates = (folder / ".clang-tidy" for folder in (ROOT / name).resolve().parents)
+    return tuple(str(path) for path in candidates if path.is_relative_to(ROOT) and path.is_file())
+
+
+@functools.cache
+def merged_config(nearest: str) -> str:
+    """Returns the settings of a `.clang-tidy` file, together with those that it inherits."""
+    return subprocess.check_output([PROGRAM, "--dump-config", nearest, "--"], text=True)
+
+
 def units(files: list[str]) -> dict[str, str]:
     """Maps each file to parse to the header whose findings are reported with it, or to ""."""
     found = dict.fromkeys(files, "")
@@ -81,14 +97,17 @@ def units(files: list[str]) -> dict[str, str]:
 
 
 def groups(files: list[str]) -> list[list[str]]:
-    """Groups the files by target, or else by top folder, to compile as one. Largest comes first."""
+    """Groups the files by target, or else by top folder, to compile as one. Largest comes first.
+
+    The files of a group have the same checks."""
     entries = json.loads((CONFIGURED / "compile_commands.json").read_text())
     targets = {
         entry["file"]: entry["command"].split(" -o ")[1].split(".dir/")[0] for entry in entries
     }
     by_target = collections.defaultdict(list)
     for name in files:
-        by_target[targets.get(str(ROOT / name), name.split("/")[0])].append(name)
+        target = targets.get(str(ROOT / name), name.split("/")[0])
+        by_target[target, config_files(name)].append(name)
     found = [
         names[first : first + TOGETHER_MAX]
         for names in by_target.values()
@@ -97,11 +116,26 @@ def groups(files: list[str]) -> list[list[str]]:
     return sorted(found, key=len, reverse=True)
 
 
+def without_other_folders(output: str, configs: tuple[str, ...]) -> str:
+    """Returns the output, or "" if all of its findings are in our files that have other checks.
+
+    clang-tidy shows a finding in any header if one of its notes points into a checked file."""
+    files = [pathlib.Path(name) for name in FINDING.findall(output)]
+    if not files or "clang-diagnostic-error" in output:
+        return output
+    has_other_checks = (config_files(str(file)) not in (configs, ()) for file in files)
+    return "" if all(has_other_checks) else output
+
+
 def findings(name: str, reported: list[str], flags: list[str], *options: str) -> str:
-    """Returns clang-tidy's findings in the file and in the included files named in `reported`."""
+    """Returns clang-tidy's findings in the file and in the included files named in `reported`.
+
+    The first of `reported` chooses the checks, because `name` may be a temporary file."""
+    configs = config_files(reported[0])
     shown = "|".join(f"/{re.escape(included)}$" for included in reported)
-    options += ("--quiet", "--config-file=.clang-tidy", f"--header-filter={shown}")
-    return run("env", HUGE_PAGES, PROGRAM, *options, ROOT / name, "--", "-xc++", *flags)
+    options += ("--quiet", f"--config={merged_config(configs[0])}", f"--header-filter={shown}")
+    output = run("env", HUGE_PAGES, PROGRAM, *options, ROOT / name, "--", "-xc++", *flags)
+    return without_other_folders(output, configs)
 
 
 def suspects(group: list[str], headers: dict[str, str], flags: list[str]) -> list[str]:
@@ -128,7 +162,7 @@ def check(files: list[str], also_alone: bool) -> str:
     settings = [program_identity(PROGRAM), *flags]
 
     def receipt(name: str, alone: bool) -> Receipt:
-        inputs = [".clang-tidy", __file__, *with_includes(name)]
+        inputs = [*config_files(name), __file__, *with_includes(name)]
         return Receipt([*settings, headers[name], str(alone)], inputs)
 
     together = {name: receipt(name, False) for name in headers}
@@ -139,7 +173,7 @@ def check(files: list[str], also_alone: bool) -> str:
         text = "".join((ROOT / file).read_text() for file in (name, headers[name]) if file)
         options = [CHECKS_ALONE] if cleared and not FORWARD_DECLARATION.search(text) else []
         if also_alone or not cleared:
-            if found := findings(name, [headers[name]], flags, *options):
+            if found := findings(name, [name, headers[name]], flags, *options):
                 return found
         together[name].write()
         receipts[name].write()
