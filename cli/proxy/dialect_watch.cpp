@@ -28,7 +28,8 @@ constexpr std::string_view kOwnSyntax =
     "^ upsert into | as of system time | cluster setting | from show | priority low |"
     " priority high | returning nothing | configure zone | split at | changefeed |"
     " inverted index | storing | alter primary key | locality global | locality regional |"
-    " primary region | add region | lookup join |^ create table * index |^ create table * family ";
+    " primary region | add region | lookup join |^ create table * index |^ create table * family |"
+    "^ show commit timestamp ";
 
 bool has_any_part(std::string_view text, std::string_view list) {
   return std::ranges::any_of(split(list, '|'), [&](std::string_view entry) {

@@ -236,7 +236,7 @@ void Interceptor::pass(Request request, std::string_view message, const Decision
     inject("BEGIN");
     has_injected_block_ = true;
     if (request.next().is_procedure()) reservation_ = fault_->reserve_hit();
-  } else if (request.type == 'E' && !request.next().is_ordinary() &&
+  } else if (request.type == 'E' && !request.next().is_ordinary() && !request.next().shows_commit &&
              tracker_.state() != SessionState::skipping) {
     has_injected_block_ = false;  // The client takes the block over, or ends it.
   }
@@ -250,11 +250,13 @@ void Interceptor::pass(Request request, std::string_view message, const Decision
 void Interceptor::replace(const Request& request, OpenTransaction hit) {
   const Statement& statement = request.next();
   const bool is_in_block = tracker_.is_in_block();
+  const bool is_in_clients_block = is_in_block && !has_injected_block_;
   open_ = std::move(hit);
   if (statement.role == Statement::Role::commits_prepared) prepared_ = {};
   has_injected_block_ = false;
   // After RELEASE SAVEPOINT or COMMIT AND CHAIN, the client still has a block to end.
-  begin_hit(false, statement.is_commit() ? statement.keeps_block : is_in_block);
+  begin_hit(false,
+            statement.is_commit() ? statement.leaves_in_block(is_in_clients_block) : is_in_block);
   const bool has_run = request.type == 'S' || statement.is_commit() || is_in_block;
   // A block that begins before the Sync takes in the statements that have run.
   if (request.type == 'S') {
@@ -370,7 +372,9 @@ bool Interceptor::handle_result(const Report& report, CommitStage stage) {
   if ((report.end == committed || report.end == released) && !(report.is_ours && is_hit())) {
     open_.seen.is_released |= report.end == released;
     if (!report.is_ours) release_tag();
-    if (offer_commit(stage, statement.keeps_block) && statement.keeps_block)
+    const bool keeps_block =
+        statement.is_commit() && statement.leaves_in_block(open_.seen.is_block);
+    if (offer_commit(stage, keeps_block) && keeps_block)
       end_on_server("COMMIT", tracker_.awaits_reply());
   }
   if (report.end == committed || report.end == rolled_back)

@@ -187,6 +187,9 @@ Statement read_beginning(const Token& verb, Tokens rest) {
   } else if (is_word(verb, {"SAVEPOINT"})) {
     one.needs_block = true;
     one.sets_retry_savepoint = is_retry_savepoint(second);
+  } else if (is_word(verb, {"SHOW"}) && is_word(second, {"COMMIT"})) {
+    one.shows_commit = is_word(rest.next(), {"TIMESTAMP"});
+    if (one.shows_commit) one.role = commits;
   } else if (is_word(verb, {"SELECT", "SHOW", "SET", "PREPARE", "DEALLOCATE"})) {
     one.writes = never;
   } else if (queries || is_word(verb, {"FETCH", "MOVE", "CLOSE", "LOCK", "LISTEN", "UNLISTEN",

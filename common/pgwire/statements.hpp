@@ -26,8 +26,11 @@ struct Statement {
   Role role = Role::other;
   Writes writes = Writes::never;
   Count count = Count::none;
-  bool runs_code = false;      ///< It may write in a function or a view, whatever its words say.
-  bool keeps_block = false;    ///< The session is still in a transaction block after this end.
+  bool runs_code = false;    ///< It may write in a function or a view, whatever its words say.
+  bool keeps_block = false;  ///< The session is still in a transaction block after this end.
+  /// It is CockroachDB's SHOW COMMIT TIMESTAMP, which commits. In a block, the client still has to
+  /// send COMMIT. Outside a block, it ends the implicit transaction before it.
+  bool shows_commit = false;
   bool sets_up = false;        ///< It is a BEGIN, SET or SAVEPOINT, which can be run again.
   bool reads_table = false;    ///< It is a query of the user's tables, and not only of the catalog.
   bool is_command = false;     ///< It may write, and may refuse a transaction block or commit it.
@@ -58,7 +61,8 @@ struct Statement {
   [[nodiscard]] bool ends_transaction() const { return is_commit() || role == Role::rolls_back; }
   /// Returns whether the session is in a transaction block after this statement.
   [[nodiscard]] bool leaves_in_block(bool was_in_block) const {
-    return is_ordinary() ? was_in_block : !ends_transaction() || keeps_block;
+    if (is_ordinary() || shows_commit) return was_in_block;
+    return !ends_transaction() || keeps_block;
   }
 };
 

@@ -145,6 +145,45 @@ TEST(Interceptor, HitsTheReleaseOfTheRetrySavepointAndAbortsItsBlock) {
                1);
 }
 
+/// What the server answers to the statements that leave a client in an aborted block.
+std::string aborted() {
+  return tag("BEGIN") + ready("T") + message('E', "C42601\0\0"s) + ready("E");
+}
+std::string abort_block() {
+  return query("BEGIN") + query("Faultline has aborted this transaction");
+}
+
+TEST(Interceptor, RollsBackInPlaceOfShowCommitTimestampAndAbortsItsBlock) {
+  expect_turns({login(),
+                open_write(),
+                {query("show commit timestamp"), tag("ROLLBACK") + ready() + aborted(),
+                 ambiguous() + ready("E"), query("ROLLBACK") + abort_block()},
+                {query("ROLLBACK"), tag("ROLLBACK") + ready()}},
+               1, {.as_error = true, .committed = false});
+}
+
+TEST(Interceptor, LosesTheReplyToShowCommitTimestampAndAbortsItsBlock) {
+  const auto show = query("SHOW COMMIT TIMESTAMP");
+  const auto row = message('T') + message('D', "a time");
+  expect_turns({login(),
+                open_write(),
+                {show, row + tag("COMMIT") + ready("T") + tag("COMMIT") + ready() + aborted(),
+                 row + ambiguous() + ready("E"), show + query("COMMIT") + abort_block()}},
+               1);
+}
+
+TEST(Interceptor, ShowCommitTimestampOutsideABlockLeavesNoBlock) {
+  const Turn show{query("SHOW COMMIT TIMESTAMP"), tag("SHOW COMMIT TIMESTAMP") + ready()};
+  expect_turns(
+      {login(),
+       show,
+       {query("INSERT INTO t; SHOW COMMIT TIMESTAMP"),
+        tag("BEGIN") + ready("T") + tag("INSERT 0 1") + ready("T") + tag("ROLLBACK") + ready(),
+        ambiguous() + ready(), query("BEGIN") + query("INSERT INTO t;") + query("ROLLBACK")},
+       show},
+      1, {.as_error = true, .committed = false});
+}
+
 TEST(Interceptor, RemembersAWriteAcrossARollbackToASavepoint) {
   expect_turns({login(),
                 open_write(),
