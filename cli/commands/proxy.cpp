@@ -6,6 +6,7 @@
 #include "cli/launch/folders.hpp"
 #include "cli/program/output_file.hpp"
 #include "cli/program/program.hpp"
+#include "cli/proxy/host_choice.hpp"
 #include "cli/proxy/sweep.hpp"
 #include "cli/proxy/url_options.hpp"
 #include "cli/proxy/variables.hpp"
@@ -112,6 +113,7 @@ int run_proxy(ProxyFlags& flags) {
       sql::parse_application_url(commands.url, launch::own_variable("PGPORT").value_or("5432"));
   if (!url) return fail(kUsage, "the URL cannot be used: " + url.error().message);
   if (const auto usable = proxy::check_options(*url); !usable) return fail(usable.error());
+  if (const auto once = proxy::check_repeated_hosts(commands.url); !once) return fail(once.error());
   (void)raise_open_files_max();
   const Interrupt interrupt;
   const auto made = proxy::Proxy::create(*url, flags.order.port, interrupt.descriptor(),

@@ -147,9 +147,8 @@ std::shared_ptr<Upstream> Upstream::log_in(const sql::ConnectionUrl& url, const 
     return one;
   };
   auto hosts = hosts_of(url);
-  if (option_of(url, "load_balance_hosts") == "random")
-    std::ranges::shuffle(hosts, std::random_device{});
-  const auto wanted = option_of(url, "target_session_attrs");
+  const auto choice = host_choice_of(url).value();
+  if (choice.is_random) std::ranges::shuffle(hosts, std::random_device{});
   std::shared_ptr<Upstream> session;
   std::shared_ptr<Upstream> second_best;
   for (const Host& host : hosts) {
@@ -163,25 +162,27 @@ std::shared_ptr<Upstream> Upstream::log_in(const sql::ConnectionUrl& url, const 
       if (second->status_ || second->status_.error().sqlstate == "28P01") session = second;
     }
     // A server that refuses the login ends the search, unless it is starting or stopping.
-    if (session->status_ ? session->fits(wanted)
+    if (session->status_ ? session->fits(choice)
                          : session->status_.error().code == ErrorCode::upstream &&
                                session->status_.error().sqlstate != "57P03")
       return session;
-    if (session->status_ && wanted == "prefer-standby" && !second_best)
+    if (session->status_ && choice.takes_any_at_last && !second_best)
       second_best = session;
     else if (session->status_)
-      session->fail({ErrorCode::unavailable, "it does not fit target_session_attrs=" + wanted});
+      session->fail({ErrorCode::unavailable, "it does not fit " + choice.written});
   }
   return second_best ? second_best : session;
 }
 
-bool Upstream::fits(const std::string& wanted) {
-  if (wanted.empty() || wanted == "any") return true;
-  const auto answer = ask(wanted.starts_with("read-") ? "SHOW transaction_read_only"
-                                                      : "SELECT pg_catalog.pg_is_in_recovery()");
-  const bool only_reads =
-      answer == std::vector<std::string>{wanted.starts_with("read-") ? "on" : "t"};
-  return answer && only_reads == (wanted == "read-only" || wanted.ends_with("standby"));
+bool Upstream::fits(const HostChoice& choice) {
+  using enum HostChoice::Server;
+  if (choice.server == any) return true;
+  const bool asks_for_role = choice.server == primary || choice.server == standby;
+  const auto answer =
+      ask(asks_for_role ? "SELECT pg_catalog.pg_is_in_recovery()" : "SHOW transaction_read_only");
+  if (!answer || answer->empty()) return false;
+  const bool only_reads = answer->front() == "t" || answer->front() == "on";
+  return only_reads == choice.wants_reader();
 }
 
 void Upstream::fail(Error error) {

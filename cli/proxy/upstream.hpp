@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 
+#include "cli/proxy/host_choice.hpp"
 #include "cli/proxy/url_options.hpp"
 #include "common/base/clock.hpp"
 #include "common/base/result.hpp"
@@ -74,7 +75,7 @@ struct Login {
 class Upstream final : public TlsSession, public std::enable_shared_from_this<Upstream> {
  public:
   /// Tries the addresses as libpq does. Returns the first session that has logged in and fits
-  /// target_session_attrs, or else the last.
+  /// the URL's choice among hosts, or else the last. The URL must have passed check_options().
   [[nodiscard]] static std::shared_ptr<Upstream> log_in(const sql::ConnectionUrl& url,
                                                         const Login& login, int stop);
 
@@ -110,8 +111,8 @@ class Upstream final : public TlsSession, public std::enable_shared_from_this<Up
   [[nodiscard]] Status connect(Deadline deadline, bool is_direct);
   void begin_direct_tls();
   [[nodiscard]] Status await_login(const sql::ConnectionUrl& url, std::string startup);
-  /// Returns whether the session is as a value of target_session_attrs wants it.
-  [[nodiscard]] bool fits(const std::string& wanted);
+  /// Returns whether the server is of the kind that the URL wants.
+  [[nodiscard]] bool fits(const HostChoice& choice);
   void fail(Error error);
 
   pg_conn* const connection_;

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "cli/launch/folders.hpp"
+#include "cli/proxy/host_choice.hpp"
 #include "common/base/text.hpp"
 
 namespace faultline::cli::proxy {
@@ -30,10 +31,7 @@ std::string option_of(const sql::ConnectionUrl& url, const std::string& name) {
 
 Status check_options(const sql::ConnectionUrl& url) {
   const std::map<std::string, std::vector<std::string>> honoured{
-      {"target_session_attrs",
-       {"any", "read-write", "read-only", "primary", "standby", "prefer-standby"}},
       {"require_auth", {"password", "md5", "scram-sha-256", "none", "gss", "sspi", "oauth"}},
-      {"load_balance_hosts", {"disable", "random"}},
       {"sslnegotiation", {"postgres", "direct"}},
       {"sslcertmode", {"disable", "allow", "require"}},
       {"gssencmode", {"disable", "prefer"}},
@@ -54,7 +52,8 @@ Status check_options(const sql::ConnectionUrl& url) {
                  std::format("the proxy cannot honour this {}; {}", name,
                              values.empty() ? "remove it" : "use " + listed(values, " or "))};
   }
-  return kDone;
+  const auto choice = host_choice_of(url);
+  return choice ? Status{kDone} : choice.error();
 }
 
 std::string libpq_roots() {

@@ -83,6 +83,48 @@ def test_several_hosts_lead_to_the_server_that_psql_chooses(postgres):
                     assert done.returncode == 3 and "target_session_attrs" in done.stderr, done
 
 
+def test_jdbc_chooses_among_hosts_in_its_own_words(postgres):
+    which = "--", "psql", "-Atc", "SELECT current_setting('port')"
+    with second_server(postgres, "secondary") as standby:
+        primary = postgres.port
+        for ports, wanted, expected in (
+            ([standby, primary], "any", standby),
+            ([standby, primary], "primary", primary),
+            ([standby, primary], "master", primary),
+            ([standby, primary], "preferPrimary", primary),
+            ([standby, primary], "primary&loadBalanceHosts=true", primary),
+            ([primary, standby], "secondary", standby),
+            ([primary, standby], "preferSlave", standby),
+            ([primary], "preferSecondary", primary),
+            ([standby], "preferPrimary", standby),
+            ([standby], "primary", None),
+        ):
+            hosts = ",".join(f"127.0.0.1:{port}" for port in ports)
+            url = f"jdbc:postgresql://{hosts}/postgres?user=root&targetServerType={wanted}"
+            done = run(url, *which)
+            if expected:
+                assert done.stdout == f"{expected}\n", done
+            else:
+                assert done.returncode == 3 and "targetServerType=primary" in done.stderr, done
+
+
+@pytest.mark.parametrize(
+    ("parameters", "named"),
+    [
+        ("targetServerType=preferSyncSecondary", "targetServerType"),
+        ("target_server_type=nearest", "targetServerType"),
+        ("targetServerType=primary&target_session_attrs=standby", "targetServerType"),
+        ("loadBalanceHosts=sometimes", "loadbalancehosts"),
+        ("load-balance=only-rr", "load-balance"),
+        ("topology_keys=a.b.c", "topology_keys"),
+        ("host=127.0.0.1:1&host=127.0.0.1:2", "host"),
+    ],
+)
+def test_another_choice_among_hosts_is_refused_by_name(postgres, parameters, named):
+    done = run(f"{postgres.urls['plain']}&{parameters}", "--", "true")
+    assert done.returncode == 2 and f"cannot honour this {named};" in done.stderr, done
+
+
 @pytest.mark.parametrize(
     ("login", "wanted", "is_allowed"),
     [
