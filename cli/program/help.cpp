@@ -57,7 +57,7 @@ constexpr auto kGuides = std::to_array<Guide>({
      "my-scenario.yaml --junit results.xml"},
     {"scenarios", kTest, "scenarios"},
     {"scenarios show", kTest, "scenarios show lose-one-node > my-scenario.yaml"},
-    {"proxy", kTest, "proxy --url \"$URL\" --each-commit -- pytest"},
+    {"proxy", kTest, "proxy --url \"$URL\" --each-commit --check ./audit.sh -- pytest"},
     {"record", kTest, "record incident.ndjson --last 10m"},
     {"report", kTest, "report f-1a2b3c4d\nreport incident.ndjson --format html > report.html"},
     {"compare", kTest, "compare before.json after.json"},

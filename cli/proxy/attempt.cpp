@@ -79,6 +79,7 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   const ProxyEnvironment environment{proxy, commands.url};
   workload::Command command{commands.command, ".", environment.variables()};
   command.not_inherited = {"PGHOSTADDR", "PGSERVICE"};  // These would lead past the proxy.
+  const auto mark = commands.watches_server ? proxy.mark(interrupt) : std::nullopt;
   auto ran = run_one("the command", command, commands, proxy, interrupt);
   ran.command_code = ran.code.value_or(0);
   const auto last = proxy.fault();
@@ -87,6 +88,7 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   const bool keeps_log = armed && armed->order.keeps_log;
   if (!keeps_log) proxy.disarm();
   const bool is_settled = (commands.check.empty() && !keeps_log) || proxy.settle();
+  if (mark) ran.server = proxy.activity(*mark, interrupt);
   // The relay may read a reply after it has forwarded it. Both calls above wait for its thread.
   // After a hit, the fault explains the failure.
   if (ran.command_code != 0 && !proxy.is_cockroachdb() && !(last && last->hits().connections > 0))

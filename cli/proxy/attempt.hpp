@@ -15,8 +15,9 @@ struct Commands {
   std::string before;  ///< For a shell; empty: there is none.
   std::string check;
   std::string rival;
-  milliseconds timeout{0};    ///< For each command; 0: there is none.
-  bool uses_terminal = true;  ///< Otherwise their output is kept.
+  milliseconds timeout{0};      ///< For each command; 0: there is none.
+  bool watches_server = false;  ///< The server is asked what it did during the command.
+  bool uses_terminal = true;    ///< Otherwise their output is kept.
 };
 
 /// Says how one run of the commands has ended.
@@ -29,6 +30,7 @@ struct Attempt {
   std::string last = {};  ///< Whose `output` it is, such as "--check".
   bool has_hung = false;  ///< The command has run into its timeout, and nothing else went wrong.
   std::string hint = {};  ///< Says that the command failed because it needs CockroachDB, if so.
+  std::optional<ServerActivity> server = {};  ///< Known with `watches_server`, if the server says.
 
   [[nodiscard]] bool has_passed() const { return code == 0 && command_code == 0; }
 };

@@ -69,6 +69,7 @@ Result<std::unique_ptr<Proxy>> Proxy::create(sql::ConnectionUrl url, std::uint16
   const auto trial = proxy->log_in_at_server({}, interrupt);
   if (!trial->status() && !is_prepared_later) return trial->status().error();
   trial->complete(proxy->server_);
+  proxy->read_catalog(*trial);
   const auto password = launch::random_token();
   const auto token = password ? launch::random_token() : password;
   auto tls = token ? ClientTls::create() : token.error();
@@ -98,7 +99,43 @@ Status Proxy::check_login(int interrupt) {
   if (is_checked_) return kDone;
   const auto trial = log_in_at_server({}, interrupt);
   is_checked_ = trial->status().has_value();
+  read_catalog(*trial);
   return trial->status();
+}
+
+void Proxy::read_catalog(Upstream& session) {
+  if (!session.status()) return;
+  (void)catalog_.review_for(session, true);
+  session.log_out();
+}
+
+bool Proxy::has_equal_hosts() const {
+  const auto choice = host_choice_of(server_).value();
+  return is_cockroachdb_ || (choice.is_random && choice.server == HostChoice::Server::any);
+}
+
+std::optional<ServerMark> Proxy::mark(int interrupt) {
+  if (is_cockroachdb_) return std::nullopt;
+  const auto session = log_in_at_server({}, interrupt);
+  if (!session->status()) return std::nullopt;
+  const auto counters = mark_server(*session, own_sessions());
+  session->log_out();
+  return counters;
+}
+
+std::optional<ServerActivity> Proxy::activity(const ServerMark& since, int interrupt) {
+  const auto session = log_in_at_server({}, interrupt);
+  if (!session->status()) return std::nullopt;
+  const auto seen = activity_since(since, *session, own_sessions());
+  session->log_out();
+  return seen;
+}
+
+OwnSessions Proxy::own_sessions() const {
+  OwnSessions own{.logins = logins_};
+  const std::lock_guard lock(mutex_);
+  for (const auto& [key, session] : by_cancel_key_) own.processes.push_back(pg::number_at(key, 0));
+  return own;
 }
 
 std::vector<std::string> Proxy::secrets() const {
@@ -112,10 +149,7 @@ std::vector<std::string> Proxy::secrets() const {
 std::shared_ptr<Upstream> Proxy::log_in_at_server(const Login& login, int stop) {
   auto session = Upstream::log_in(server_, login, stop);
   if (session->status()) is_cockroachdb_ = session->is_cockroachdb();
-  if (session->status() && login.startup.empty()) {
-    (void)catalog_.review_for(*session, true);
-    (void)session->write(pg::message('X'));
-  }
+  if (session->status() && session->database() == server_.database) logins_ += 1;
   // What a caller has only guessed is not kept, so that the set stays small.
   if (!login.own_password || (session->status() && session->has_used_password())) {
     const std::lock_guard lock(mutex_);

@@ -13,6 +13,7 @@
 #include "cli/proxy/control.hpp"
 #include "cli/proxy/dialect_watch.hpp"
 #include "cli/proxy/fault_request.hpp"
+#include "cli/proxy/other_writers.hpp"
 #include "cli/proxy/upstream.hpp"
 #include "cli/proxy/write_catalog.hpp"
 #include "common/base/descriptor.hpp"
@@ -56,6 +57,12 @@ class Proxy {
   [[nodiscard]] bool needs_password() const { return needs_password_; }
   [[nodiscard]] bool knows_users() const { return knows_users_; }
   [[nodiscard]] bool is_cockroachdb() const { return is_cockroachdb_; }
+  /// Returns whether any of the URL's hosts may serve a client.
+  [[nodiscard]] bool has_equal_hosts() const;
+  /// Logs in to read the server's counters before a command, unless `interrupt` becomes readable.
+  [[nodiscard]] std::optional<ServerMark> mark(int interrupt);
+  /// Logs in to learn what the server has done since a mark.
+  [[nodiscard]] std::optional<ServerActivity> activity(const ServerMark& since, int interrupt);
   [[nodiscard]] DialectWatch& dialect() { return dialect_; }
   /// Waits until the server has finished what clients have asked. Returns whether it has in time.
   [[nodiscard]] bool settle() { return relay_.settle(kLoginLimit); }
@@ -70,6 +77,9 @@ class Proxy {
   [[nodiscard]] Result<std::shared_ptr<Upstream>> open_session(const Peer& caller,
                                                                const std::string& startup);
   [[nodiscard]] std::shared_ptr<Upstream> log_in_at_server(const Login& login, int stop);
+  /// Learns what writes through a session of the proxy's own, if that has logged in, and ends it.
+  void read_catalog(Upstream& session);
+  [[nodiscard]] OwnSessions own_sessions() const;
   void cancel(const std::string& key);
 
   sql::ConnectionUrl server_;
@@ -84,6 +94,7 @@ class Proxy {
   std::atomic<bool> is_checked_ = false;
   std::atomic<bool> is_cockroachdb_ = false;
   std::atomic<std::int64_t> uses_ = 0;
+  std::atomic<std::int64_t> logins_ = 0;  ///< At the URL's database.
   Descriptor listener_;
   std::uint16_t port_ = 0;
   Descriptor stop_;

@@ -29,6 +29,10 @@ std::string times(std::int64_t count) {
   return count == 1 ? "once" : count == 2 ? "twice" : counted(count, "time");
 }
 
+std::string effect_sentence(const std::string& label, std::int64_t count, std::int64_t usual) {
+  return std::format("{} took effect {}, and {} without faults", label, times(count), times(usual));
+}
+
 FaultWords words_for(const TransactionId& id, std::int64_t skip) {
   return {{"transaction", id.text()}, {"skip", std::to_string(skip)}, {"count", "1"}};
 }
@@ -322,15 +326,36 @@ Survey::Effects Survey::effects_of(const Log& run) {
   return all;
 }
 
-std::set<std::string> Survey::changed_effects(const Log& run) const {
-  auto effects = effects_of(run);
-  for (const auto& [shape, usual] : effects_) effects.try_emplace(shape, Effect{usual.label});
+std::set<std::string> Survey::repeated_writes(const Log& run) const {
   std::set<std::string> sentences;
-  for (const auto& [shape, effect] : effects) {
+  for (const auto& [shape, effect] : effects_of(run)) {
     const auto usual = effects_.contains(shape) ? effects_.at(shape).count : 0;
-    if (effect.count == usual || unsteady_.contains(shape)) continue;
-    sentences.insert(printable(effect.label) + " took effect " + times(effect.count) + ", and " +
-                     times(usual) + " without faults");
+    if (effect.count > std::max<std::int64_t>(usual, 1) && !unsteady_.contains(shape))
+      sentences.insert(effect_sentence(effect.label, effect.count, usual));
+  }
+  if (!sentences.empty()) return sentences;
+  // The totals say nothing if they vary between runs, or if one write is doubled and another lost.
+  // The values of the transaction that was hit still show whether it has committed again.
+  const auto hit = std::ranges::find_if(run, &Transaction::was_hit);
+  if (hit == run.end() || !changes_rows(*hit)) return sentences;
+  const auto commits_in = [&](const Log& log) {
+    return std::ranges::count_if(
+        log, [&](const Transaction& one) { return one.id == hit->id && changes_rows(one); });
+  };
+  const auto usual = commits_in(usual_);
+  const bool is_steady = usual <= 1 && commits_in(first_) <= 1;
+  if (is_steady && commits_in(run) > 1)
+    sentences.insert(effect_sentence(hit->label() + " with the same values", commits_in(run), 1));
+  return sentences;
+}
+
+std::set<std::string> Survey::lost_writes(const Log& run) const {
+  const auto effects = effects_of(run);
+  std::set<std::string> sentences;
+  for (const auto& [shape, usual] : effects_) {
+    const auto count = effects.contains(shape) ? effects.at(shape).count : 0;
+    if (count < usual.count && !unsteady_.contains(shape))
+      sentences.insert(effect_sentence(usual.label, count, usual.count));
   }
   return sentences;
 }

@@ -54,9 +54,11 @@ class Survey {
   [[nodiscard]] Reaction reaction(const Log& run, int exit_code) const {
     return reaction_in(run, exit_code, first_, usual_);
   }
-  /// Returns a sentence for each write that has taken effect more or less often than without
-  /// faults.
-  [[nodiscard]] std::set<std::string> changed_effects(const Log& run) const;
+  /// Returns a sentence for each write that has taken effect more than once, and more often than
+  /// without faults.
+  [[nodiscard]] std::set<std::string> repeated_writes(const Log& run) const;
+  /// Returns a sentence for each write that has taken effect less often than without faults.
+  [[nodiscard]] std::set<std::string> lost_writes(const Log& run) const;
 
  private:
   /// How many transactions a write has taken effect in.

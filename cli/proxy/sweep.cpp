@@ -1,6 +1,7 @@
 #include "cli/proxy/sweep.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <format>
 #include <optional>
@@ -33,6 +34,12 @@ constexpr const char* kResetState = "; --before must reset all that a run change
 constexpr const char* kTooMany =
     "; raise --max-tries, or choose commits with --set match=TEXT or exclude=TEXT";
 
+constexpr const char* kOthersWrote =
+    "others wrote to the database during the command: the server counts more commits than passed "
+    "the proxy, and had other sessions. Those writes were not tested. Make each connection of the "
+    "command use DATABASE_URL or the PG* variables, move set-up to --before, and use a database "
+    "that nothing else writes to";
+
 /// One run of the commands, with the transactions that went through the proxy.
 struct Run : ClientFault::Record {
   Attempt ended;
@@ -41,6 +48,9 @@ struct Run : ClientFault::Record {
   [[nodiscard]] bool has_passed() const { return ended.has_passed(); }
   [[nodiscard]] std::ptrdiff_t hits() const {
     return std::ranges::count_if(log, &pg::Transaction::was_hit);
+  }
+  [[nodiscard]] OtherWrites writes_of_others() const {
+    return ended.server ? other_writes(*ended.server, log) : OtherWrites::none;
   }
   void print_output() const { print_out(output_of(ended)); }
 };
@@ -96,10 +106,14 @@ class Sweep {
 
   /// Returns the sentences that say what the verdict does not cover.
   [[nodiscard]] std::string limits() const {
-    constexpr std::size_t kEffectsMax = 3;
     if (!survey_ || tried_.empty() || !only_.empty()) return {};
     std::string text;
     for (const auto& sentence : survey_->limits()) text += sentence + "\n";
+    if (may_have_other_writers_) {
+      text +=
+          "Others may have written to the database during the command. The server counts "
+          "commits that the proxy cannot account for, and those were not tested.\n";
+    }
     if (!answers_.empty())
       text += "Not tested, because they only follow a fault: " + listed_labels(answers_) + ".\n";
     if (!unretried_.empty()) {
@@ -112,13 +126,8 @@ class Sweep {
           "the application rightly gave up, but --check allows no failure and so did not count; "
           "let it read FAULTLINE_COMMAND_EXIT_CODE.\n";
     }
-    if (!order_.commands.check.empty()) return text;
-    text += "Nothing checked the data, so only the command's exit code counted; add --check.\n";
-    for (std::size_t shown = 0; const auto& [sentence, numbers] : changed_effects_) {
-      if (shown++ == kEffectsMax && !order_.shows_each_try)
-        return text + "--each-try shows more such changes.\n";
-      text += in_tries(numbers) + sentence + ".\n";
-    }
+    if (order_.commands.check.empty())
+      text += "Nothing checked the data, so only the command's exit code counted; add --check.\n";
     return text;
   }
 
@@ -130,6 +139,7 @@ class Sweep {
     fault.keeps_log = true;
     auto commands = order_.commands;
     if (!has_rival) commands.rival.clear();
+    commands.watches_server = !survey_.has_value();
     const auto earlier = proxy_.fault();
     const auto uses = proxy_.uses();
     auto ended = attempt(proxy_, commands, fault, interrupt_.descriptor());
@@ -201,9 +211,15 @@ class Sweep {
     }
     note_late(first);
     note_late(second);
+    // Writes of the command that bypass the proxy come in both runs.
+    const std::array others{first.writes_of_others(), second.writes_of_others()};
     survey_.emplace(std::move(first.log), std::move(second.log), second.writes, order_,
                     proxy_.is_cockroachdb());
     untested_ = untested_writes(first.writes, second.writes);
+    if (std::ranges::min(others) == OtherWrites::shown)
+      add_item(untested_, ". Also, ", kOthersWrote);
+    else
+      may_have_other_writers_ = std::ranges::max(others) != OtherWrites::none;
     if (!survey_->unrepeated().empty()) {
       add_item(untested_, ". Also, ",
                "only the first run made these writes, so they were not tested: " +
@@ -219,10 +235,10 @@ class Sweep {
     }
     if (survey_->commits() > 0) return {};
     if (!late_.empty()) return what_was_missed();
-    if (!untested_.empty()) return untested_;
     const std::string none = "the command committed no write";
     if (!second.has_connected)
       return none + ": it did not connect to the proxy, and must use DATABASE_URL or PG* variables";
+    if (!untested_.empty()) return untested_;
     if (second.writes.empty()) return none + ": it connected to the proxy, but only read";
     return order_.words.contains("exclude") ? "exclude leaves no commit of the command to test"
                                             : none + " that matches";
@@ -358,14 +374,16 @@ class Sweep {
         in_words(reaction) + (has_recurred ? " after " + counted(run.hits(), "error") : "");
     tried.result.problem = run.ended.code == 0 ? "" : kFailed;
     if (has_recurred && run.ended.command_code != 0) {
-      if (run.ended.code != 0 && !check_allows_failure(run.ended.command_code)) {
-        tried.result.problem = "";
-        if (!order_.commands.check.empty()) unchecked_.push_back(number);
-      }
-      return;
+      if (run.ended.code == 0 || check_allows_failure(run.ended.command_code)) return;
+      tried.result.problem = "";
+      if (!order_.commands.check.empty()) unchecked_.push_back(number);
+      return doubt_unchecked(survey_->repeated_writes(run.log), tried);
     }
-    for (const auto& sentence : survey_->changed_effects(run.log))
-      changed_effects_[sentence].push_back(number);
+    if (order_.commands.check.empty() && run.ended.code == 0) {
+      auto changes = survey_->repeated_writes(run.log);
+      changes.merge(survey_->lost_writes(run.log));
+      doubt_unchecked(changes, tried);
+    }
     if (run.ended.code != 0 || kind != "client.retry" || recurs(words) ||
         reaction == Reaction::retried || reaction == Reaction::went_on)
       return;
@@ -376,6 +394,17 @@ class Sweep {
       unretried_.push_back(number);
       unretried_labels_.insert(tried.label);
     }
+  }
+
+  /// Takes the pass from a try whose writes differ from those without faults, and whose data no
+  /// check has accepted. The try does not fail, because a write may be harmless to repeat or lose.
+  void doubt_unchecked(const std::set<std::string>& changes, Tried& tried) const {
+    if (changes.empty()) return;
+    tried.result.problem = kCannotTell;
+    tried.result.message = listed_labels(changes) + ". No check has accepted that; ";
+    tried.result.message += order_.commands.check.empty()
+                                ? "add a --check that verifies the data"
+                                : "let --check read FAULTLINE_COMMAND_EXIT_CODE";
   }
 
   /// After the rival's change, a retry may rightly write something else, or nothing. A run without
@@ -405,6 +434,7 @@ class Sweep {
   std::optional<Survey> survey_;
   std::string untested_;  ///< Why the writes that no try can reach forbid a pass, if they do.
   std::vector<Tried> tried_;
+  bool may_have_other_writers_ = false;  ///< The server neither shows them nor rules them out.
   bool may_be_broken_ = false;      ///< The last try may have left the application unable to pass.
   std::set<std::string> late_;      ///< Commits that came after the command's end.
   std::set<std::string> left_out_;  ///< Commits that need no fault, and that the survey has missed.
@@ -412,7 +442,6 @@ class Sweep {
   std::vector<std::string> unretried_;  ///< The tries that passed without a retry after 40001.
   std::set<std::string> unretried_labels_;
   std::vector<std::string> unchecked_;  ///< The tries in which the check could not count.
-  std::map<std::string, std::vector<std::string>> changed_effects_;  ///< With their tries.
 };
 
 }  // namespace

@@ -312,6 +312,8 @@ std::optional<std::vector<std::string>> Upstream::ask(std::string_view sql) {
   return std::nullopt;
 }
 
+void Upstream::log_out() { (void)write(pg::message('X')); }
+
 void Upstream::complete(sql::ConnectionUrl& url) const {
   if (const char* const user = ::PQuser(connection_)) url.user = user;
   if (const char* const database = ::PQdb(connection_)) url.database = database;
@@ -335,6 +337,10 @@ bool Upstream::has_credentials() const {
 }
 
 bool Upstream::is_cockroachdb() const { return greeting_.contains(pg::text("crdb_version")); }
+
+std::string Upstream::database() const { return ::PQdb(connection_); }
+
+std::size_t Upstream::process_id() const { return pg::number_at(cancel_key(), 0); }
 
 std::string Upstream::cancel_key() const {
   std::string_view rest = greeting_;

@@ -96,9 +96,14 @@ class Upstream final : public TlsSession, public std::enable_shared_from_this<Up
   [[nodiscard]] std::string role_and_database() const;
   /// Runs a query before the relay has the session, and returns its first column.
   [[nodiscard]] std::optional<std::vector<std::string>> ask(std::string_view sql);
+  /// Ends a session that the relay does not get.
+  void log_out();
   /// Returns the server's messages from AuthenticationOk to ReadyForQuery.
   [[nodiscard]] const std::string& greeting() const { return greeting_; }
   [[nodiscard]] std::string cancel_key() const;
+  [[nodiscard]] std::string database() const;
+  /// Returns the id of the session's process, as the server or a pooler has announced it.
+  [[nodiscard]] std::size_t process_id() const;
   /// Cancels the running statement. Any thread may call it.
   void cancel(int stop) const;
 

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "cli/launch/folders.hpp"
+#include "cli/proxy/same_database.hpp"
 #include "cli/proxy/url_options.hpp"
 #include "common/base/files.hpp"
 #include "common/base/spawn.hpp"
@@ -52,6 +53,16 @@ Variables variables_for(const sql::ConnectionUrl& url, const std::string& text) 
           {"PGPORT", port},       {"PGUSER", url.user},        {"PGDATABASE", url.database}};
 }
 
+std::string own_user() {
+  const passwd* const self = ::getpwuid(::geteuid());
+  return own_variable("PGUSER").value_or(self != nullptr ? self->pw_name : "");
+}
+
+bool is_libpq_url(const std::string& text) {
+  if (sql::has_keywords(text)) return text.contains("host=") && text.contains("dbname=");
+  return text.starts_with("postgres") && text.contains("://");
+}
+
 /// Returns another database's URL with the parts that it would take from the variables above.
 /// A URL that names neither a host nor another database is meant to follow them.
 std::string with_own_defaults(std::string text, const std::string& our_database) {
@@ -77,12 +88,57 @@ std::string with_own_defaults(std::string text, const std::string& our_database)
   if (has_query_host && !text.contains("port=")) add("port", sql::host_and_port(hosts).second);
   if (const auto number = own_variable("PGHOSTADDR"); number && !text.contains("hostaddr="))
     add("hostaddr", *number);
-  const passwd* const self = ::getpwuid(::geteuid());
-  auto user = url->user;
-  if (user.empty())
-    user = add("user", own_variable("PGUSER").value_or(self != nullptr ? self->pw_name : ""));
+  const auto user = url->user.empty() ? add("user", own_user()) : url->user;
   if (url->database.empty()) add("dbname", own_variable("PGDATABASE").value_or(user));
   return text;
+}
+
+/// Returns the parts of a variable's value, if that is a URL or keywords for our database.
+std::optional<sql::ConnectionUrl> as_url_of(SameDatabase& ours, const std::string& text) {
+  // Other programs' settings look like keywords too, as in "host=localhost" for a cache.
+  const bool names_database =
+      text.contains("dbname") || (text.contains("host") && text.contains("user"));
+  if (sql::has_keywords(text) && !names_database) return std::nullopt;
+  auto url = sql::parse_application_url(text, own_variable("PGPORT").value_or("5432"));
+  if (!url) return std::nullopt;
+  if (url->user.empty()) url->user = own_user();
+  if (url->database.empty()) url->database = own_variable("PGDATABASE").value_or(url->user);
+  return ours.is_named_by(*url) ? std::optional{*url} : std::nullopt;
+}
+
+/// Returns another URL of our database with the address of the proxy's `entrance`. Another role
+/// keeps its own password, with which the proxy logs in for it.
+std::string leading_to(sql::ConnectionUrl entrance, const std::string& text,
+                       const sql::ConnectionUrl& url, const std::string& roots) {
+  auto changes = changes_for(url, false);
+  changes["sslrootcert"] = roots;
+  if (url.user != entrance.user) {
+    // A password in front of the host stays if there is no new one. One in a parameter would go.
+    const bool is_parameter = lower(text).contains("password=") || lower(text).contains("pwd=");
+    entrance.password = is_parameter ? url.password : Secret{};
+    entrance.user = url.user;
+  }
+  return sql::redirected_url(text, entrance, changes);
+}
+
+/// Returns the name of a variable such as DB_HOST with another ending in place of HOST.
+std::string sibling_of(const std::string& name, const char* ending) {
+  return name.substr(0, name.rfind("HOST")) + ending;
+}
+
+/// Returns whether a variable such as DB_HOST names our server together with DB_PORT, and none such
+/// as DB_NAME names another database.
+bool names_our_host(SameDatabase& ours, const std::string& name, const std::string& database) {
+  if (!name.ends_with("HOST") && !name.ends_with("HOSTNAME")) return false;
+  const auto value_of = [&](const char* ending) {
+    return own_variable(sibling_of(name, ending).c_str());
+  };
+  for (const char* const ending : {"DATABASE", "DB", "DBNAME", "NAME"}) {
+    if (value_of(ending).value_or(database) != database) return false;
+  }
+  const auto host = own_variable(name.c_str());
+  const auto port = value_of("PORT");
+  return host && port && ours.is_at(*host + ":" + *port);
 }
 
 }  // namespace
@@ -115,15 +171,19 @@ ProxyEnvironment::ProxyEnvironment(const Proxy& proxy, const std::string& url, b
     all["PGPASSFILE"] = file_with(std::format("{}:*:*:{}\n", address, password), passwords);
   else if (!password.empty() && !own_variable("PGPASSWORD"))
     all["PGPASSWORD"] = password;
-  // `cockroach` has its own defaults, and reads none of those variables.
+  SameDatabase ours{proxy.server(), proxy.has_equal_hosts()};
   for (const auto& entry : own_environment()) {
     const auto name = entry.substr(0, entry.find('='));
+    if (all.contains(name)) continue;
     const auto value = own_variable(name.c_str()).value_or("");
-    const bool is_url = sql::has_keywords(value)
-                            ? value.contains("host=") && value.contains("dbname=")
-                            : value.starts_with("postgres") && value.contains("://");
-    if (is_url && !name.starts_with("COCKROACH_"))
-      all.try_emplace(name, with_own_defaults(value, entrance.database));
+    if (const auto same = as_url_of(ours, value)) {
+      all[name] = leading_to(shown, value, *same, roots);
+    } else if (names_our_host(ours, name, entrance.database)) {
+      std::tie(all[name], all[sibling_of(name, "PORT")]) = sql::host_and_port(address);
+    } else if (is_libpq_url(value) && !name.starts_with("COCKROACH_")) {
+      // `cockroach` has its own defaults, and reads none of libpq's variables.
+      all[name] = with_own_defaults(value, entrance.database);
+    }
     if (name == "PGSERVICEFILE") all[name] = value;  // It would go with PGSERVICE.
   }
 }

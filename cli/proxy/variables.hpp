@@ -9,7 +9,8 @@ namespace faultline::cli::proxy {
 
 using Variables = std::map<std::string, std::string>;
 
-/// Leads a command through the proxy. Its variables apply to the command's other connections too,
+/// Leads a command through the proxy, by each of its variables that names the proxy's database.
+/// Those of libpq apply to the command's other connections too,
 /// so they add to the user's passwords and CAs, and change none of the user's rules for TLS.
 class ProxyEnvironment {
  public:

@@ -88,6 +88,7 @@ void Transaction::keep(Place place) {
 
 void Transaction::add(const Statement& statement, std::uint32_t bound, Yield yield) {
   if (statement.role == Statement::Role::begins) is_block = true;
+  if (statement.label == "SAVEPOINT") savepoints += 1;
   const bool may_write = yield != Yield::unchanged || statement.may_write();
   if (!may_write && !statement.reads_table) return;
   id.values = with_number(with_number(id.values, statement.values), bound);

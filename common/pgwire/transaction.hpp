@@ -85,8 +85,9 @@ class Transaction {
 
   TransactionId id;
   std::vector<Write> writes;
-  std::vector<Place> places;  ///< They are kept only for a sweep.
-  bool is_block = false;      ///< The client has begun it explicitly.
+  std::vector<Place> places;    ///< They are kept only for a sweep.
+  std::int64_t savepoints = 0;  ///< How many the client has set.
+  bool is_block = false;        ///< The client has begun it explicitly.
   bool is_committed = false;
   bool is_released = false;  ///< PostgreSQL has released CockroachDB's retry savepoint in it.
   bool matches = false;      ///< The fault's `match` and `exclude` choose it.

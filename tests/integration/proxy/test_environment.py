@@ -79,6 +79,45 @@ def test_a_url_that_only_follows_the_variables_leads_to_the_proxy(postgres):
     assert "injected by Faultline" in done.stderr, done
 
 
+@pytest.mark.parametrize(
+    "same",
+    [
+        "postgresql://root@localhost:{port}/postgres?sslmode=disable",
+        "postgres://root@127.0.0.1:{port}/postgres",
+        "postgresql://root@/postgres?host={folder}&port={port}",
+        "host=localhost port={port} user=root dbname=postgres",
+        "host=other.invalid hostaddr=127.0.0.1 port={port} user=root dbname=postgres",
+        "postgresql://root@127.0.0.1:1,127.0.0.1:{port}/postgres",
+        "postgresql://by_password:{password}@localhost:{port}/postgres"
+        "?sslmode=verify-full&sslrootcert={folder}/ca.crt",
+        "host=localhost port={port} user=by_password password={password} dbname=postgres",
+        "postgresql+psycopg://root@localhost:{port}/postgres",
+        "jdbc:postgresql://localhost:{port}/postgres?user=root",
+    ],
+)
+def test_each_url_of_the_same_database_leads_to_the_proxy(postgres, same):
+    url = same.format(port=postgres.port, folder=postgres.folder, password=PASSWORD)
+    for_psql = "$(echo \"$PAYMENTS\" | sed 's/^jdbc://; s/+psycopg//')"
+    command = "--", "sh", "-c", f'psql "{for_psql}" -c "INSERT INTO t (a) VALUES (1)"'
+    done = run(postgres.urls["plain"], "--fault=client.retry", *command, PAYMENTS=url)
+    assert "injected by Faultline" in done.stderr, done
+
+
+@pytest.mark.parametrize(("database", "is_ours"), [("postgres", True), ("template1", False)])
+def test_a_host_and_a_port_of_the_same_database_lead_to_the_proxy(postgres, database, is_ours):
+    variables = {"DB_HOST": "localhost", "DB_PORT": str(postgres.port), "DB_NAME": database}
+    script = "psql -h $DB_HOST -p $DB_PORT $DB_NAME -c '' && test $DB_PORT = $PGPORT && echo ours"
+    done = run(postgres.urls["plain"], "--", "sh", "-c", script, **variables)
+    assert (done.stdout, done.stderr) == ("ours\n" if is_ours else "", ""), done
+
+
+def test_the_settings_of_other_programs_stay(postgres):
+    ours = {"PGHOST": "localhost", "PGPORT": str(postgres.port), "PGDATABASE": "postgres"}
+    others = {"CACHE": "host=localhost", "QUEUE": f"amqp://localhost:{postgres.port}/postgres"}
+    done = run(postgres.urls["plain"], "--", "printenv", *others, **ours, **others)
+    assert done.stdout.split() == list(others.values()), done
+
+
 def test_a_rule_that_refuses_another_database_still_does(postgres):
     other = f"postgresql://root@localhost:{postgres.port}/template1"
     rules = {

@@ -140,12 +140,36 @@ def test_the_check_decides_and_learns_the_exit_code(sweep, tmp_path):
     ]
 
 
-def test_without_a_check_the_verdict_says_so_and_names_the_double_write(sweep):
-    code, said, _ = sweep("--before", "./shop.py prepare", "--", "./blind.py", "1")
-    assert code == 0 and "Nothing checked the data" in said
-    assert (
-        "In test cases 1 and 2, INSERT example_payments took effect twice, and once without" in said
-    )
+def test_without_a_check_a_double_write_is_no_pass(sweep):
+    code, said, cases = sweep("--before", "./shop.py prepare", "--", "./blind.py", "1")
+    assert (code, cases[1:3]) == (3, ["error", "error"]) and "Passed" not in said, said
+    assert "Cannot tell: INSERT example_payments took effect twice, and once without" in said
+
+
+def test_without_a_check_a_client_that_writes_once_passes(sweep):
+    code, said, _ = sweep("--before", "./shop.py prepare", "--", "./careful.py", "1")
+    assert code == 0 and "Nothing checked the data" in said, said
+
+
+def test_without_a_check_a_lost_write_is_no_pass(sweep):
+    code, said, _ = sweep("--", "sh", "-c", f"{ADD}; true")
+    assert code == 3 and "INSERT t took effect 0 times, and once without faults" in said, said
+
+
+def test_a_double_write_shows_although_another_is_lost(sweep):
+    other = ADD.replace("(1)", "(2)")
+    script = f"if {ADD}; then {other}; else {ADD}; fi"
+    _, said, cases = sweep("--set=reply=close", "--", "sh", "-c", script)
+    assert cases[1] == "error" and "INSERT t with the same values took effect twice" in said, said
+
+
+def test_a_double_write_is_no_pass_if_the_check_could_not_count(sweep):
+    """The command starts again from its beginning, and gives up after the second attempt."""
+    work = f"{ADD} && psql -c 'UPDATE t SET a = 2'"
+    check = "--check=test $(psql -Atc 'SELECT count(*) FROM t WHERE a = 2') -gt 0"
+    flags = f"--before={EMPTY}", check, "--set=match=UPDATE"
+    code, said, _ = sweep(*flags, "--", "sh", "-c", f"{work} || {{ {work}; }}")
+    assert code == 3 and "INSERT t took effect twice" in said and "let --check read" in said, said
 
 
 @pytest.mark.parametrize(
