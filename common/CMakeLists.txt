@@ -17,6 +17,7 @@ faultline_library(faultline_common
     pgwire/broken_connection.cpp pgwire/client_fault.cpp pgwire/fault_policy.cpp pgwire/generated_names.cpp pgwire/interceptor.cpp
     pgwire/lost_reply.cpp pgwire/open_transaction.cpp pgwire/refused_commit.cpp pgwire/refused_statement.cpp
     pgwire/row_counter.cpp pgwire/session_tracker.cpp pgwire/statements.cpp pgwire/transaction.cpp pgwire/write_account.cpp
+    pgwire/session_ledger.cpp pgwire/split_query.cpp
     poll/wakeup.cpp
     recording/line_reader.cpp recording/recording.cpp recording/summary.cpp
     report/answer.cpp report/answer_html.cpp report/chart.cpp report/checks.cpp report/formats.cpp report/html.cpp report/remedy.cpp report/sentences.cpp report/tables.cpp

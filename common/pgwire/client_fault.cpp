@@ -51,9 +51,8 @@ void ClientFault::disarm() {
 
 bool ClientFault::may_hit(const pg::OpenTransaction& open, const pg::Statement* next,
                           std::uint32_t bound) const {
-  const auto& seen = open.seen;
   if (next != nullptr && order.transaction) {
-    const auto place = seen.place_of(*next, bound);
+    const auto place = open.seen.place_of(*next, bound);
     return order.transaction->names(place.id) && place.repeat == order.repeat;
   }
   if (next != nullptr) {
@@ -61,14 +60,23 @@ bool ClientFault::may_hit(const pg::OpenTransaction& open, const pg::Statement* 
     return (order.match.empty() ? counts : matches(*next)) && open.excluded_by != id &&
            !excludes(*next);
   }
+  return is_candidate(open) && is_named(open);
+}
+
+/// Returns whether a commit writes, is selected, and has not had its chance yet.
+bool ClientFault::is_candidate(const pg::OpenTransaction& open) const {
+  if (!order.hits_transactions() || order.targets_one_statement()) return false;
+  if (open.was_offered || !is_selected(open)) return false;
   // With at=statement, a write that shows only once it has run is hit at its commit.
-  const bool was_offered_earlier =
-      order.at_statement && seen.is_block && !(open.has_hidden_write && order.match.empty());
-  return order.hits_transactions() &&
-         (open.write || (counts_all_writes() && !seen.writes.empty())) && !open.was_offered &&
-         is_selected(open) && !order.targets_one_statement() && !was_offered_earlier &&
-         (!order.transaction || open.is_id_unknown || order.transaction->names(seen.id)) &&
-         (!order.outcome || open.is_forecast || *order.outcome == seen.outcome());
+  const bool is_hit_at_commit = open.has_hidden_write && order.match.empty();
+  if (order.at_statement && open.seen.is_block && !is_hit_at_commit) return false;
+  return open.write.has_value() || (counts_all_writes() && !open.seen.writes.empty());
+}
+
+/// Returns whether a transaction has, or may still get, the id and the outcome that are asked for.
+bool ClientFault::is_named(const pg::OpenTransaction& open) const {
+  if (order.outcome && !open.is_forecast && *order.outcome != open.seen.outcome()) return false;
+  return !order.transaction || open.is_id_unknown || order.transaction->names(open.seen.id);
 }
 
 bool ClientFault::is_selected(const pg::OpenTransaction& open) const {
@@ -132,7 +140,7 @@ void ClientFault::note_writes(const pg::OpenTransaction& open, const pg::WriteCo
     const bool is_left_out = one.shape == 0 ? open.excluded_by == id : !is_selected(open);
     // No test case reaches a commit after the command's end, and the log shows those.
     if (!is_disarmed_ || one.group != committed)
-      record_.writes[{is_left_out ? left_out : one.group, one.shape, one.label}] += count;
+      record_.writes[one.in(is_left_out ? left_out : one.group)] += count;
   }
 }
 

@@ -121,6 +121,8 @@ class ClientFault : public HitCounter {
   const std::uint64_t id;  ///< No other fault of this process has it, and it is not 0.
 
  private:
+  [[nodiscard]] bool is_candidate(const pg::OpenTransaction& open) const;
+  [[nodiscard]] bool is_named(const pg::OpenTransaction& open) const;
   [[nodiscard]] bool is_selected(const pg::OpenTransaction& open) const;
   void draw();
 

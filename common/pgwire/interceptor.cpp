@@ -14,158 +14,171 @@ constexpr std::size_t kSqlReadMax = 1U << 20U;
 constexpr std::size_t kScriptMax = 16U << 20U;  // The proxy reads such a query whole for a fault.
 constexpr std::size_t kOtherReadMax = 4'096;
 
-/// Cuts a Query after `count` statements. The rest is cut into short parts too, wherever that
-/// changes no transaction, so that no statement is read again and again.
-std::vector<std::string> parts_of(std::string_view sql, const std::vector<Statement>& all,
-                                  std::size_t count, bool is_in_block) {
-  constexpr std::size_t kPartMax = 16;
-  std::vector<std::string> parts;
-  std::size_t begin = 0;
-  for (std::size_t seen = 0; const Statement& one : all) {
-    is_in_block = one.leaves_in_block(is_in_block);
-    const bool may_end = (++seen % kPartMax == 0 && is_in_block) || one.ends_transaction();
-    if (seen != count && seen != all.size() && (seen < count || !may_end)) continue;
-    parts.push_back(message('Q', text(sql.substr(begin, one.end - begin))));
-    begin = one.end;
-  }
-  return parts;
+/// Returns whether an error says that a statement cannot run in a transaction block, as a procedure
+/// that commits cannot. CockroachDB calls some of those "not supported".
+bool refuses_block(const Statement& statement, std::string_view code) {
+  if (statement.count == Statement::Count::asked) return false;
+  if (code == "25001" || code == "2D000") return true;
+  return code == "0A000" && (statement.is_procedure() || statement.label.starts_with("EXECUTE"));
 }
 
 }  // namespace
 
 Interceptor::Output Interceptor::from_client(std::string_view bytes, ClientFault* fault) {
-  fault_ = fault;
+  call_.fault = fault;
   read_requests(has_ended() ? "" : bytes);
-  return std::exchange(out_, {});
+  return std::exchange(call_.out, {});
 }
 
 Interceptor::Output Interceptor::from_server(std::string_view bytes, ClientFault* fault) {
-  fault_ = fault;
+  call_.fault = fault;
   const bool passes_all = is_passive(fault);
-  if (!is_forwarded_) out_.to_client.reserve(bytes.size());  // It grows message by message.
+  // The output grows message by message.
+  if (!call_.is_forwarded) call_.out.to_client.reserve(bytes.size());
   replies_.add(has_ended() ? "" : bytes);
   while (!replies_.unread().empty() && !has_ended() && read_reply()) {
-    if (holds_request_ && !replies_.has_tail()) read_requests({});
+    if (holds_request() && !replies_.has_tail()) read_requests({});
     continue_hit();
   }
-  if (passes_all) emit(out_.to_client, replies_.forward());
+  if (passes_all) emit(call_.out.to_client, replies_.forward());
   replies_.keep_unread();
-  return std::exchange(out_, {});
+  return std::exchange(call_.out, {});
 }
 
 bool Interceptor::is_passive(const ClientFault* fault) const {
-  return (fault == nullptr || !(fault->is_armed() || fault->counts_all_writes())) &&
-         !is_intervening() && drain_ == Drain::none && held_tag_.empty() &&
-         !requests_.withholds_bytes() && !replies_.withholds_bytes();
+  if (fault != nullptr && (fault->is_armed() || fault->counts_all_writes())) return false;
+  if (is_intervening() || drain_ != Drain::none) return false;
+  return !tag_.is_held() && !requests_.withholds_bytes() && !replies_.withholds_bytes();
 }
 
 void Interceptor::follow(std::string_view bytes, bool is_from_client, ClientFault* fault) {
-  is_forwarded_ = true;
+  call_.is_forwarded = true;
   (void)(is_from_client ? from_client(bytes, fault) : from_server(bytes, fault));
-  is_forwarded_ = false;
+  call_.is_forwarded = false;
 }
 
 std::string Interceptor::server_closed(ClientFault* fault) {
-  fault_ = fault;
-  if (std::exchange(has_server_closed_, true)) return {};
+  call_.fault = fault;
+  if (std::exchange(sight_, Sight::ended) == Sight::ended) return {};
   for (const Request& request : tracker_.pending()) {
-    if (keeps_log() && is_one_of(request.type, "QEF") && !request.is_ours())
-      account_.add(request.next(), request.next().may_write(), false);
+    if (is_one_of(request.type, "QEF") && !request.is_ours())
+      ledger_.add_unanswered(request.next(), fault);
   }
   close_accounts(fault);
   end_transaction(false);
   release_tag();
-  return has_ended() ? "" : std::exchange(out_, {}).to_client.append(replies_.forward());
+  auto held = std::exchange(call_.out, {}).to_client;
+  if (has_ended()) return {};
+  return held.append(replies_.forward());
 }
 
 void Interceptor::close_accounts(ClientFault* fault) {
-  fault_ = fault;
-  add_uncounted();
-  if (!keeps_log()) return;
-  if (tracker_.state() == SessionState::unreadable) account_.add(Request{}.next(), false, false);
-  fault_->note_writes(open_, account_.close(tracker_.awaits_commit() ? WriteGroup::not_understood
-                                                                     : WriteGroup::rolled_back));
-  fault_->note_writes(prepared_, prepared_account_.close(WriteGroup::not_understood));
+  if (tracker_.state() == SessionState::unreadable) ledger_.add_unanswered(Request{}.next(), fault);
+  const bool may_commit = tracker_.awaits_commit();
+  ledger_.close_accounts(may_commit ? WriteGroup::not_understood : WriteGroup::rolled_back, fault);
 }
 
 Interceptor::Output Interceptor::drain(bool is_overdue, ClientFault* fault) {
-  fault_ = fault;
+  call_.fault = fault;
   drain_ = std::max(drain_, is_overdue ? Drain::after_statement : Drain::after_transaction);
   continue_hit();
-  return std::exchange(out_, {});
+  return std::exchange(call_.out, {});
 }
 
 /// Returns whether the session differs from what the client has asked for.
 bool Interceptor::is_intervening() const {
-  return is_hit() || is_connection_hit() || has_injected_block_ || has_aborted_block_ ||
-         !rest_of_query_.empty() || tracker_.awaits_injected();
+  if (is_hit() || is_connection_hit()) return true;
+  return block_ != Block::as_asked || query_.has_rest() || tracker_.awaits_injected();
+}
+
+void Interceptor::leave(Block block) {
+  if (block_ == block) block_ = Block::as_asked;
 }
 
 void Interceptor::emit(std::string& out, std::string_view bytes) const {
-  if (!is_forwarded_) out += bytes;
+  if (!call_.is_forwarded) out += bytes;
 }
 
-/// Passes the next bytes if the tracker does not read them, and returns whether it did. An
-/// intervention cannot end without the tracker, so the connection closes and the server rolls back.
+/// Passes the next bytes if the tracker does not read them, and returns whether it did.
 bool Interceptor::pass_unread(MessageStream& stream, std::string& out) {
   if (tracker_.is_following() && !stream.has_tail()) {
     if (size_of(stream.unread()) >= kHeaderBytes) return false;
     tracker_.note_malformed();
   }
-  if (!tracker_.is_following() && !std::exchange(has_given_up_, true)) {
-    if (tracker_.state() == SessionState::unreadable && is_armed()) fault_->note_unread();
-    if (is_intervening()) hit_.stage = Hit::Stage::closed;
-    release_tag();
-  }
+  if (!tracker_.is_following() && sight_ == Sight::following) lose_sight();
   if (!has_ended()) emit(out, stream.skip());
   return true;
 }
 
+/// An intervention cannot end without the tracker, so the connection closes and the server rolls
+/// back.
+void Interceptor::lose_sight() {
+  sight_ = Sight::lost;
+  if (tracker_.state() == SessionState::unreadable && is_armed()) call_.fault->note_unread();
+  if (is_intervening()) hit_.stage = Hit::Stage::closed;
+  release_tag();
+}
+
 void Interceptor::read_requests(std::string_view bytes) {
   continue_hit();
-  holds_request_ = false;
-  if (fault_ == nullptr || fault_->id != connection_hit_by_) connection_hit_by_ = 0;
+  intake_ = Intake::open;
+  if (call_.fault == nullptr || call_.fault->id != connection_hit_by_) connection_hit_by_.reset();
   requests_.add(bytes);
   while (!requests_.unread().empty() && !has_ended() && read_request()) continue_hit();
-  if (holds_request_ && !tracker_.is_flushed()) inject('H', {});
+  if (holds_request() && !tracker_.is_flushed()) inject('H', {});
   requests_.keep_unread();
   continue_hit();
 }
 
+/// Passes the client's first message, or returns false if that is incomplete.
+bool Interceptor::read_startup() {
+  const auto bytes = requests_.unread();
+  const auto size = tracker_.read_startup(bytes);
+  emit(call_.out.to_server, requests_.forward(size > 0 ? size : bytes.size()));
+  requests_.consume(size);
+  if (call_.fault != nullptr && tracker_.is_following())
+    call_.fault->note_login(tracker_.application());
+  return size > 0 || tracker_.state() != SessionState::starting;
+}
+
 /// Deals with the next request, or returns false if that is incomplete or has to wait.
 bool Interceptor::read_request() {
+  if (tracker_.state() == SessionState::starting) return read_startup();
+  if (pass_unread(requests_, call_.out.to_server)) return true;
   const auto bytes = requests_.unread();
-  if (tracker_.state() == SessionState::starting) {
-    const auto size = tracker_.read_startup(bytes);
-    emit(out_.to_server, requests_.forward(size > 0 ? size : bytes.size()));
-    requests_.consume(size);
-    if (fault_ != nullptr && tracker_.is_following()) fault_->note_login(tracker_.application());
-    return size > 0 || tracker_.state() != SessionState::starting;
-  }
   const auto size = size_of(bytes);
-  if (pass_unread(requests_, out_.to_server)) return true;
-  const char type = bytes.front();
-  const bool decides =
-      !requests_.is_inside_message() && (is_armed() || counts_rows() || is_intervening());
-  const bool is_read_whole = decides && tracker_.keeps_text() && size <= kScriptMax;
-  const auto sql_max = is_read_whole ? size : kSqlReadMax;
-  const auto read = std::min(size, is_one_of(type, "QP") ? sql_max : kOtherReadMax);
-  if (bytes.size() < read && !decides) emit(out_.to_server, requests_.forward());
-  holds_request_ = bytes.size() >= read && decides && must_wait(type);
-  if (bytes.size() < read || holds_request_) return false;
-  const bool has_ids = fault_ != nullptr && fault_->order.identifies_transactions();
-  auto request =
-      tracker_.describe(bytes.substr(0, read), has_ids ? &fault_->order.generated : nullptr);
-  if (request.statements) is_extended_ = !request.ends_cycle();
+  const bool is_watched = is_armed() || counts_rows() || is_intervening();
+  const bool decides = is_watched && !requests_.is_inside_message();
+  const auto read = bytes_to_read(bytes, decides);
+  if (bytes.size() < read) {
+    if (!decides) emit(call_.out.to_server, requests_.forward());
+    return false;
+  }
+  if (decides && must_wait(bytes.front())) return hold_request();
+  auto request = describe(bytes.substr(0, read));
+  if (request.statements) protocol_ = request.ends_cycle() ? Protocol::simple : Protocol::extended;
   auto decision = decides ? decide(request) : Decision{};
-  holds_request_ = decision.action == Action::hold || decision.hits_connection;
-  if (holds_request_) return false;
+  if (decision.action == Action::hold || decision.hits_connection) return hold_request();
   if (decision.action == Action::pass)
     pass(std::move(request), requests_.forward(read), decision, decides && read == size);
   else if (decision.hit)
     replace(request, std::move(*decision.hit));
   requests_.consume(read, size - read, decision.action != Action::pass);
   return true;
+}
+
+/// Returns how much of a request is read. The rest of it passes unread.
+std::size_t Interceptor::bytes_to_read(std::string_view request, bool decides) const {
+  const auto size = size_of(request);
+  if (!is_one_of(request.front(), "QP")) return std::min(size, kOtherReadMax);
+  if (decides && tracker_.keeps_text() && size <= kScriptMax) return size;
+  return std::min(size, kSqlReadMax);
+}
+
+/// Returns false, as read_request() does for a request that has to wait.
+bool Interceptor::hold_request() {
+  intake_ = Intake::held;
+  return false;
 }
 
 /// Nothing follows a request that may commit until that is answered, so a hit concerns one commit.
@@ -178,85 +191,108 @@ bool Interceptor::must_wait(char type) const {
   return tracker_.awaits_commit() && (type != 'S' || tracker_.awaits_ready());
 }
 
+Request Interceptor::describe(std::string_view message) const {
+  const ClientFault* const fault = call_.fault;
+  const bool has_ids = fault != nullptr && fault->order.identifies_transactions();
+  return tracker_.describe(message, has_ids ? &fault->order.generated : nullptr);
+}
+
 Decision Interceptor::decide(const Request& request) {
   // After an error in the extended protocol, a server would ignore all requests until Sync.
-  if (is_hit()) return {is_one_of(request.type, "SX") ? Action::pass : Action::replace};
+  if (is_hit()) return {.action = is_one_of(request.type, "SX") ? Action::pass : Action::replace};
   if (request.type != 'S' && !request.statements) return {};
-  // CockroachDB restarts an aborted transaction whose client sets the retry savepoint again.
-  // After a hit, PostgreSQL is made to do the same.
-  const auto& savepoint = request.next().savepoint;
-  if (has_aborted_block_ && request.next().sets_retry_savepoint &&
-      std::ranges::any_of(open_.set_up,
-                          [&](const auto& sql) { return lower(sql).contains(lower(savepoint)); })) {
-    has_aborted_block_ = false;
-    inject("ROLLBACK TO SAVEPOINT \"" + savepoint + '"');
-    if (tracker_.awaits_reply()) return {Action::hold};
+  if (restarts_aborted_block(request.next())) {
+    leave(Block::aborted);
+    inject("ROLLBACK TO SAVEPOINT \"" + request.next().savepoint + '"');
+    if (tracker_.awaits_reply()) return {.action = Action::hold};
   }
   if (request.type == 'P') return {};
-  // After an error the server would skip a BEGIN or a COMMIT, so the injected block would stay.
-  if (is_connection_hit() ||
-      (has_injected_block_ && !request.next().is_ordinary() && tracker_.awaits_reply()))
-    return {Action::hold};
-  // The results before a Query decide whether it needs a block for the count of its rows.
-  if (counts_rows() && is_one_of(request.type, "QF") && tracker_.awaits_reply())
-    return {Action::hold};
+  if (is_connection_hit()) return {.action = Action::hold};
+  if (tracker_.awaits_reply() && needs_earlier_results(request)) return {.action = Action::hold};
   if (!is_armed()) return {};
-  auto decision = decide_by_policy(
-      {*fault_, tracker_, open_, prepared_, tracker_.is_in_block() && !has_injected_block_},
-      request);
-  if (decision.hits_connection) {
-    fault_->note_hit({tracker_.application()});
-    connection_hit_by_ = fault_->id;
-    if (decision.action == Action::replace) drain_ = std::max(drain_, Drain::after_transaction);
-  }
+  const SessionView session{.fault = *call_.fault,
+                            .tracker = tracker_,
+                            .open = ledger_.open(),
+                            .prepared = ledger_.prepared(),
+                            .is_in_clients_block = is_in_clients_block()};
+  auto decision = decide_by_policy(session, request);
+  if (!decision.hits_connection) return decision;
+  call_.fault->note_hit({.application = tracker_.application()});
+  connection_hit_by_ = call_.fault->id;
+  if (decision.action == Action::replace) drain_ = std::max(drain_, Drain::after_transaction);
   return decision;
+}
+
+/// CockroachDB restarts an aborted transaction whose client sets the retry savepoint again. After a
+/// hit, PostgreSQL is made to do the same.
+bool Interceptor::restarts_aborted_block(const Statement& statement) {
+  if (block_ != Block::aborted || !statement.sets_retry_savepoint) return false;
+  return std::ranges::any_of(ledger_.open().set_up, [&](const std::string& sql) {
+    return lower(sql).contains(lower(statement.savepoint));
+  });
+}
+
+bool Interceptor::needs_earlier_results(const Request& request) const {
+  // After an error the server would skip a BEGIN or a COMMIT, so the injected block would stay.
+  if (block_ == Block::injected && !request.next().is_ordinary()) return true;
+  // How a Query gets its questions depends on whether the session is in a block.
+  return counts_rows() && is_one_of(request.type, "QF");
 }
 
 void Interceptor::pass(Request request, std::string_view message, const Decision& decision,
                        bool may_ask) {
-  std::vector<std::string> parts;
+  std::string first_part;
   if (request.can_be_split && decision.statements < request.statements->size()) {
-    const auto first = std::span{*request.statements}.first(decision.statements);
-    parts = parts_of(message.substr(kHeaderBytes), *request.statements, first.size(),
-                     tracker_.is_in_block());
-    message = parts.front();
-    rest_of_query_.insert(rest_of_query_.begin(), parts.begin() + 1, parts.end());
-    request.statements = std::make_shared<const std::vector<Statement>>(first.begin(), first.end());
+    first_part = query_.split(message, request, decision.statements, tracker_.is_in_block());
+    message = first_part;
   }
   // With standard_conforming_strings off, \' ends no string, and a question could land inside one.
   const bool asks =
       may_ask && counts_rows() &&
       !(request.type == 'Q' && request.statements->size() > 1 && message.contains("\\'")) &&
-      counter_.choose(request, tracker_, tracker_.is_in_block() && !has_injected_block_,
-                      fault_->order.identifies_transactions());
+      counter_.choose(request, tracker_, is_in_clients_block(),
+                      call_.fault->order.identifies_transactions());
   // A single statement reaches the server as it is, with a question before and after it.
   const bool surrounds = asks && request.statements->size() == 1;
-  const bool hides_ready = request.hides_ready = surrounds && request.ends_cycle();
-  if (decision.needs_block || (hides_ready && !tracker_.is_in_block())) {
-    inject("BEGIN");
-    has_injected_block_ = true;
-    if (request.next().is_procedure()) reservation_ = fault_->reserve_hit();
-  } else if (request.type == 'E' && !request.next().is_ordinary() && !request.next().shows_commit &&
-             tracker_.state() != SessionState::skipping) {
-    has_injected_block_ = false;  // The client takes the block over, or ends it.
-  }
+  const bool hides_ready = surrounds && request.ends_cycle();
+  request.hides_ready = hides_ready;
+  if (decision.needs_block || (hides_ready && !tracker_.is_in_block()))
+    open_block(request);
+  else
+    hand_over_block(request);
   if (surrounds) inject(kRowCount);
-  emit(out_.to_server, asks && !surrounds ? with_questions(message, request) : message);
+  if (asks && !surrounds)
+    emit(call_.out.to_server, with_questions(message, request));
+  else
+    emit(call_.out.to_server, message);
   tracker_.note_sent(std::move(request));
   if (surrounds) inject(kRowCount, hides_ready);
+}
+
+void Interceptor::open_block(const Request& request) {
+  inject("BEGIN");
+  block_ = Block::injected;
+  if (request.next().is_procedure()) reservation_ = call_.fault->reserve_hit();
+}
+
+/// Leaves an injected block to the client, if its request takes the block over or ends it.
+void Interceptor::hand_over_block(const Request& request) {
+  if (request.type != 'E' || tracker_.state() == SessionState::skipping) return;
+  const Statement& statement = request.next();
+  if (!statement.is_ordinary() && !statement.shows_commit) leave(Block::injected);
 }
 
 /// Rolls a transaction back in place of a Sync, a commit, a statement or a lone schema change.
 void Interceptor::replace(const Request& request, OpenTransaction hit) {
   const Statement& statement = request.next();
   const bool is_in_block = tracker_.is_in_block();
-  const bool is_in_clients_block = is_in_block && !has_injected_block_;
-  open_ = std::move(hit);
-  if (statement.role == Statement::Role::commits_prepared) prepared_ = {};
-  has_injected_block_ = false;
   // After RELEASE SAVEPOINT or COMMIT AND CHAIN, the client still has a block to end.
-  begin_hit(false,
-            statement.is_commit() ? statement.leaves_in_block(is_in_clients_block) : is_in_block);
+  const bool keeps_block =
+      statement.is_commit() ? statement.leaves_in_block(is_in_clients_block()) : is_in_block;
+  ledger_.open() = std::move(hit);
+  if (statement.role == Statement::Role::commits_prepared) ledger_.prepared() = {};
+  leave(Block::injected);
+  begin_hit(false, keeps_block);
   const bool has_run = request.type == 'S' || statement.is_commit() || is_in_block;
   // A block that begins before the Sync takes in the statements that have run.
   if (request.type == 'S') {
@@ -269,7 +305,7 @@ void Interceptor::replace(const Request& request, OpenTransaction hit) {
 /// Runs a statement in the protocol that the client uses. The client's unnamed statement stays, and
 /// no other is left behind. With `ends_cycle`, the client gets the ReadyForQuery that follows.
 void Interceptor::inject(std::string_view sql, bool ends_cycle) {
-  if (!is_extended_) return inject('Q', text(sql), !ends_cycle);
+  if (protocol_ == Protocol::simple) return inject('Q', text(sql), !ends_cycle);
   const auto name = text("faultline");
   inject('C', 'S' + name);
   inject('P', name + text(sql) + std::string(2, '\0'));
@@ -285,199 +321,197 @@ void Interceptor::inject(char type, const std::string& body, bool hides_ready) {
   auto request = tracker_.describe(bytes, nullptr);
   request.is_injected = true;
   request.hides_ready = hides_ready;
-  out_.to_server += bytes;
+  call_.out.to_server += bytes;
   tracker_.note_sent(std::move(request));
 }
 
 /// Deals with the next reply, or returns false if that is incomplete.
 bool Interceptor::read_reply() {
-  const auto bytes = replies_.unread();
-  const char type = bytes.front();
   if (tracker_.is_negotiating()) {
-    tracker_.read_negotiation(type);
-    if (tracker_.state() > SessionState::starting) return true;
-    emit(out_.to_client, replies_.forward(1));
-    replies_.consume(1);
+    read_negotiation();
     return true;
   }
+  if (pass_unread(replies_, call_.out.to_client)) return true;
+  const auto bytes = replies_.unread();
+  const char type = bytes.front();
   const auto size = size_of(bytes);
-  if (pass_unread(replies_, out_.to_client)) return true;
   // A parameter, notice, notification or CloseComplete may lie between a tag and ReadyForQuery.
   const bool follows_tag =
-      !held_tag_.empty() && is_one_of(type, "SNA3") && held_notices_.size() + size <= kOtherReadMax;
+      tag_.is_held() && is_one_of(type, "SNA3") && tag_.bytes_behind() + size <= kOtherReadMax;
   const bool is_read = tracker_.needs_body(type) && (size <= kOtherReadMax || type == 'E');
   const auto read = follows_tag || is_read ? std::min(size, kOtherReadMax) : kHeaderBytes;
   if (bytes.size() < read) return false;
   const auto report = tracker_.read_reply(bytes.substr(0, read));
   if (!tracker_.is_following()) return true;
   const bool has_begun = replies_.is_inside_message();
-  const auto stage =
-      report.is_last && !has_begun ? CommitStage::reply_pending : CommitStage::too_late;
-  // A deferred trigger may raise a notice in the COMMIT of an injected block.
-  const bool is_for_client =
-      report.request == nullptr || (type == 'N' && report.statement->is_commit() && !is_hit());
-  const bool passes =
-      (type == 'Z' ? handle_ready(report, stage) : is_for_client || handle_result(report, stage)) ||
-      has_begun;
+  const bool passes = handle_reply(type, report) || has_begun;
   const auto message = replies_.forward(read);
   replies_.consume(read, size - read, !passes);
   if (!passes) return true;
   if (!follows_tag) release_tag();
-  // The last tag of an implicit transaction waits for ReadyForQuery, as a hit would replace it.
-  const bool is_held =
-      type == 'C' && message.size() == size &&
-      (uncounted_ || (is_armed() && fault_->may_hit(open_))) &&
-      (tracker_.awaits_ready() || (holds_request_ && requests_.unread().starts_with('S')));
-  if (!report.error.empty() && !report.request->questions.empty() && message.size() == size)
-    out_.to_client += with_clients_position(report.error, *report.request);
+  if (message.size() == size)
+    deliver(message, report, follows_tag);
   else
-    emit(is_held ? held_tag_ : follows_tag ? held_notices_ : out_.to_client, message);
+    emit(call_.out.to_client, message);
   return true;
+}
+
+/// Passes the single byte with which the server answers a request for encryption.
+void Interceptor::read_negotiation() {
+  tracker_.read_negotiation(replies_.unread().front());
+  if (tracker_.state() > SessionState::starting) return;
+  emit(call_.out.to_client, replies_.forward(1));
+  replies_.consume(1);
+}
+
+/// Acts on a reply, and returns whether the client gets it.
+bool Interceptor::handle_reply(char type, const Report& report) {
+  const bool can_be_replaced = report.is_last && !replies_.is_inside_message();
+  const auto stage = can_be_replaced ? CommitStage::reply_pending : CommitStage::too_late;
+  if (type == 'Z') return handle_ready(report, stage);
+  if (report.request == nullptr) return true;
+  // A deferred trigger may raise a notice in the COMMIT of an injected block.
+  if (type == 'N' && report.statement->is_commit() && !is_hit()) return true;
+  return handle_result(report, stage);
+}
+
+/// Gives the client a whole message, or holds it.
+void Interceptor::deliver(std::string_view message, const Report& report, bool follows_tag) {
+  if (follows_tag)
+    tag_.hold_behind(message);
+  else if (message.front() == 'C' && must_hold_tag())
+    tag_.hold(message);
+  else if (!report.error.empty() && !report.request->questions.empty())
+    call_.out.to_client += with_clients_position(report.error, *report.request);
+  else
+    emit(call_.out.to_client, message);
+}
+
+/// The last tag of an implicit transaction waits for ReadyForQuery, as a hit would replace it. It
+/// must not wait if the client wants to see it before it ends the cycle.
+bool Interceptor::must_hold_tag() {
+  const bool may_be_hit = is_armed() && call_.fault->may_hit(ledger_.open());
+  if (!may_be_hit && !ledger_.awaits_count()) return false;
+  return tracker_.awaits_ready() || (holds_request() && requests_.unread().starts_with('S'));
 }
 
 /// Acts on a reply other than ReadyForQuery, and returns whether the client gets it.
 bool Interceptor::handle_result(const Report& report, CommitStage stage) {
   using enum Report::End;
-  const Statement& statement = *report.statement;
-  if (!report.answer.empty()) add_uncounted(counter_.has_changed(report.answer));
+  ClientFault* const fault = call_.fault;
+  if (!report.answer.empty()) ledger_.add_count(counter_.has_changed(report.answer), fault);
   if (report.result != Report::Result::none && !report.is_ours) {
     reservation_.reset();
     if (observer_) observer_(report);
-    if (keeps_log()) fault_->note_names(statement);
+    if (fault != nullptr && fault->order.keeps_log) fault->note_names(*report.statement);
   }
   if (report.result >= Report::Result::failed) return handle_error(report);
   if (report.result == Report::Result::succeeded && !report.is_ours) {
-    if (statement.role == Statement::Role::commits_prepared) {
-      open_ = std::exchange(prepared_, {});
-      account_ = std::exchange(prepared_account_, {});
-    }
-    if (statement.count == Statement::Count::asked) {
-      uncounted_ = {statement, report.request->bound, report.has_written, report.yield};
-    } else {
-      if (keeps_log() && report.end != prepared)
-        account_.add(statement, report.has_written, open_.seen.has_room_for(statement));
-      open_.add(statement, report.request->bound, fault_, report.has_written, report.yield);
-    }
-    has_aborted_block_ = false;
+    ledger_.add(report, fault);
+    leave(Block::aborted);
   }
-  if (report.end == prepared) {
-    // Another session may commit the earlier one, or nobody.
-    if (keeps_log())
-      fault_->note_writes(prepared_, prepared_account_.close(WriteGroup::not_understood));
-    prepared_ = std::exchange(open_, {});
-    prepared_account_ = std::exchange(account_, {});
-  }
-  // CockroachDB commits at the release of its retry savepoint, so its clients ignore the COMMIT
-  // that follows. On PostgreSQL, a release that is hit therefore commits too.
-  if ((report.end == committed || report.end == released) && !(report.is_ours && is_hit())) {
-    open_.seen.is_released |= report.end == released;
-    if (!report.is_ours) release_tag();
-    const bool keeps_block =
-        statement.is_commit() && statement.leaves_in_block(open_.seen.is_block);
-    if (offer_commit(stage, keeps_block) && keeps_block)
-      end_on_server("COMMIT", tracker_.awaits_reply());
-  }
+  if (report.end == prepared) ledger_.prepare(fault);
+  if (report.end == committed || report.end == released) handle_commit(report, stage);
   if (report.end == committed || report.end == rolled_back)
     end_transaction(report.end == committed);
   return !report.is_ours && !is_hit();
 }
 
-void Interceptor::add_uncounted(std::optional<bool> has_changed_rows) {
-  if (!uncounted_) return;
-  auto [statement, bound, has_written, yield] = *std::exchange(uncounted_, {});
-  has_written |= has_changed_rows == true;
-  if (!has_written && has_changed_rows.has_value())
-    statement = without_write(std::move(statement));
-  else if (keeps_log())
-    account_.add(statement, has_written, open_.seen.has_room_for(statement));
-  open_.add(statement, bound, fault_, has_written, yield);
+/// CockroachDB commits at the release of its retry savepoint, so its clients ignore the COMMIT that
+/// follows. On PostgreSQL, a release that is hit therefore commits too.
+void Interceptor::handle_commit(const Report& report, CommitStage stage) {
+  if (report.is_ours && is_hit()) return;
+  const Statement& statement = *report.statement;
+  Transaction& seen = ledger_.open().seen;
+  seen.is_released |= report.end == Report::End::released;
+  if (!report.is_ours) release_tag();
+  const bool keeps_block = statement.is_commit() && statement.leaves_in_block(seen.is_block);
+  if (offer_commit(stage, keeps_block) && keeps_block)
+    end_on_server("COMMIT", tracker_.awaits_reply());
 }
 
+/// Acts on an ErrorResponse, and returns whether the client gets it.
 bool Interceptor::handle_error(const Report& report) {
+  const Request& request = *report.request;
   const auto code = error_field(report.error, 'C');
-  rest_of_query_.clear();
-  add_uncounted();
+  query_.drop_rest();
+  ledger_.add_count({}, call_.fault);
   // The client has got the error that has aborted the block, and expects no other.
-  if (code == "25P02" && report.request->type == 'Q' &&
-      (report.request->is_injected || report.request->hides_ready))
+  if (code == "25P02" && request.type == 'Q' && (request.is_injected || request.hides_ready))
     return false;
   // If the commit of a Query fails, a server sends the error in place of the last tag.
-  if (report.is_ours && report.request->type == 'Q') held_tag_.clear();
-  // The statement cannot run in the injected block, as a procedure that commits cannot.
-  const bool is_opaque =
-      report.statement->is_procedure() || report.statement->label.starts_with("EXECUTE");
-  if (has_injected_block_ && report.statement->count != Statement::Count::asked &&
-      (code == "25001" || code == "2D000" || (code == "0A000" && is_opaque))) {
-    open_ = open_.with({report.statement, 1}, report.request->bound, fault_, true);
+  if (report.is_ours && request.type == 'Q') tag_.drop();
+  OpenTransaction& open = ledger_.open();
+  if (block_ == Block::injected && refuses_block(*report.statement, code)) {
+    open = open.with({report.statement, 1}, request.bound, call_.fault, true);
     offer_commit(CommitStage::preventable);
   } else if (report.result == Report::Result::failed && !report.is_ours) {
-    open_.record(without_write(*report.statement), report.request->bound, fault_);
+    open.record(without_write(*report.statement), request.bound, call_.fault);
   }
   // The savepoint has gone with the injected rollback. CockroachDB repeats error 40001 then.
-  const bool repeats_hit = has_aborted_block_ && code == "3B001" && !replies_.is_inside_message();
-  if (repeats_hit) out_.to_client += hit_.error;
-  return !is_hit() && !repeats_hit;
+  if (block_ == Block::aborted && code == "3B001" && !replies_.is_inside_message()) {
+    call_.out.to_client += hit_.error;
+    return false;
+  }
+  return !is_hit();
 }
 
 /// Ends a cycle of requests, and returns whether it is over for the client too.
 bool Interceptor::handle_ready(const Report& report, CommitStage stage) {
-  if (hit_.stage == Hit::Stage::ending ||
-      (report.request != nullptr && report.request->hides_ready))
-    return false;
+  if (hit_.stage == Hit::Stage::ending) return false;
+  if (report.request != nullptr && report.request->hides_ready) return false;
   reservation_.reset();
-  if (std::exchange(has_injected_block_, false) && tracker_.is_in_block()) {
+  const bool must_end_block = block_ == Block::injected && tracker_.is_in_block();
+  leave(Block::injected);
+  if (must_end_block) {
     const bool commits = !tracker_.has_failed() && !offer_commit(CommitStage::preventable);
     end_on_server(commits ? "COMMIT" : "ROLLBACK", true);
     return false;
   }
   if (report.end == Report::End::committed) offer_commit(stage);
   if (report.end != Report::End::none) end_transaction(report.end == Report::End::committed);
-  open_.seen.is_block = tracker_.is_in_block();
+  ledger_.open().seen.is_block = tracker_.is_in_block();
   if (hit_.stage == Hit::Stage::reported) hit_.stage = Hit::Stage::over;
-  if (rest_of_query_.empty()) return !has_ended();
-  requests_.put_back(rest_of_query_.front());
-  rest_of_query_.pop_front();
-  holds_request_ = true;
-  return false;
-}
-
-void Interceptor::release_tag() {
-  if (!held_tag_.empty()) out_.to_client += std::exchange(held_tag_, {});
-  if (!held_notices_.empty()) out_.to_client += std::exchange(held_notices_, {});
+  if (!query_.has_rest()) return !has_ended();
+  requests_.put_back(query_.take_next());
+  return hold_request();
 }
 
 bool Interceptor::offer_commit(CommitStage stage, bool keeps_block) {
   using enum CommitStage;
-  // A fault that only loses the reply has its turn after the commit.
-  if (stage == preventable && is_armed() && fault_->order.committed) return false;
-  const bool is_replaced =
-      is_armed() && !is_hit() &&
-      fault_->offer_commit(open_, stage == (fault_->order.committed ? reply_pending : preventable));
-  open_.was_offered = true;
+  OpenTransaction& open = ledger_.open();
+  bool is_replaced = false;
+  if (is_armed()) {
+    const auto wanted = call_.fault->order.committed ? reply_pending : preventable;
+    // A fault that only loses the reply has its turn after the commit.
+    if (stage == preventable && wanted == reply_pending) return false;
+    is_replaced = !is_hit() && call_.fault->offer_commit(open, stage == wanted);
+  }
+  open.was_offered = true;
   if (is_replaced) begin_hit(stage != preventable, keeps_block);
   return is_replaced;
 }
 
 void Interceptor::end_transaction(bool is_committed) {
-  const auto writes =
-      account_.close(is_committed ? WriteGroup::committed : WriteGroup::rolled_back);
-  if (keeps_log()) fault_->note_writes(open_, writes);
-  if (keeps_log()) fault_->note_end(open_, is_committed);
-  open_ = {};
-  has_aborted_block_ = false;
+  ledger_.end(is_committed, call_.fault);
+  leave(Block::aborted);
 }
 
 /// Error 40001, and any error that leaves a block, comes later from continue_hit().
 void Interceptor::begin_hit(bool is_committed, bool keeps_block) {
-  if (std::exchange(last_hit_by_, fault_->id) != fault_->id)
-    fault_->note_hit({tracker_.application()});
-  hit_ = {Hit::Stage::chosen, fault_->error_message(), open_.set_up, keeps_block};
-  open_.seen.was_hit = true;
+  ClientFault& fault = *call_.fault;
+  if (hit_.fault != fault.id) fault.note_hit({.application = tracker_.application()});
+  hit_ = {.stage = Hit::Stage::chosen,
+          .fault = fault.id,
+          .error = fault.error_message(),
+          .set_up = ledger_.open().set_up,
+          .keeps_block = keeps_block};
+  ledger_.open().seen.was_hit = true;
   end_transaction(is_committed);
-  held_tag_.clear();
+  tag_.drop();
   release_tag();
-  rest_of_query_.clear();
-  if (fault_->order.effect != ClientFault::Effect::retry && !keeps_block) report_hit();
+  query_.drop_rest();
+  if (fault.order.effect != ClientFault::Effect::retry && !keeps_block) report_hit();
 }
 
 /// While a portal is suspended, CockroachDB takes no statement but the client's own COMMIT.
@@ -489,10 +523,11 @@ void Interceptor::close_suspended_portal() {
 /// client waits for ReadyForQuery, which has to follow its error.
 void Interceptor::end_on_server(std::string_view sql, bool ends_cycle) {
   const bool has_error_waiting = hit_.stage == Hit::Stage::chosen;
+  const bool ends_cycle_now = ends_cycle && !has_error_waiting;
   if (!sql.empty()) {
     close_suspended_portal();
-    inject(sql, ends_cycle && !has_error_waiting);
-  } else if (ends_cycle && !has_error_waiting) {
+    inject(sql, ends_cycle_now);
+  } else if (ends_cycle_now) {
     inject('S', {});
   }
   if (!has_error_waiting) return;
@@ -504,34 +539,48 @@ void Interceptor::end_on_server(std::string_view sql, bool ends_cycle) {
 /// Sends an error that has waited, once no reply is on its way and the concurrent writer has run.
 void Interceptor::continue_hit() {
   if (has_ended() || tracker_.awaits_reply() || replies_.is_inside_message()) return;
-  if (drain_ == Drain::after_statement ||
-      (drain_ == Drain::after_transaction && (is_connection_hit() || !tracker_.is_in_block()))) {
+  if (is_drained()) {
     release_tag();
-    hit_.error = error("ERROR", "57P01", "server is shutting down");
-    report_hit();
+    call_.out.to_client += error("ERROR", "57P01", "server is shutting down");
     hit_.stage = Hit::Stage::closed;
   }
-  if (hit_.stage != Hit::Stage::ending) return;
-  if (fault_ != nullptr && fault_->id == last_hit_by_ && fault_->order.awaits_writer) {
-    if (hit_.rollback == 0) hit_.rollback = fault_->note_rollback();
-    if (!fault_->has_released(hit_.rollback)) return;
-  }
+  if (hit_.stage != Hit::Stage::ending || await_writer()) return;
   report_hit();
   if (has_ended()) return;
-  if (!hit_.keeps_block) return end_on_server("", hit_.ends_cycle);
-  // The new block has the savepoint cockroach_restart, and no snapshot yet. A syntax error aborts
-  // it without taking one.
-  const auto first = read_statements(hit_.set_up.empty() ? "" : hit_.set_up.front(), 0);
-  if (first.empty() || first.front().role != Statement::Role::begins) inject("BEGIN");
-  for (const auto& statement : hit_.set_up) inject(statement);
-  inject("Faultline has aborted this transaction", hit_.ends_cycle);
-  open_.set_up = hit_.set_up;
-  has_aborted_block_ = true;
+  if (hit_.keeps_block)
+    open_aborted_block();
+  else
+    end_on_server("", hit_.ends_cycle);
+}
+
+/// Returns whether a drain ends the session, which runs no statement now.
+bool Interceptor::is_drained() const {
+  if (drain_ == Drain::after_transaction) return is_connection_hit() || !tracker_.is_in_block();
+  return drain_ == Drain::after_statement;
+}
+
+/// Tells a concurrent writer of the rollback, once. Returns whether the error must wait for it.
+bool Interceptor::await_writer() {
+  ClientFault* const fault = call_.fault;
+  if (fault == nullptr || fault->id != hit_.fault || !fault->order.awaits_writer) return false;
+  if (hit_.rollback == 0) hit_.rollback = fault->note_rollback();
+  return !fault->has_released(hit_.rollback);
 }
 
 void Interceptor::report_hit() {
   hit_.stage = hit_.error.empty() ? Hit::Stage::closed : Hit::Stage::reported;
-  out_.to_client += hit_.error;
+  call_.out.to_client += hit_.error;
+}
+
+/// The new block has the savepoint cockroach_restart, and no snapshot yet. A syntax error aborts it
+/// without taking one.
+void Interceptor::open_aborted_block() {
+  const auto first = read_statements(hit_.set_up.empty() ? "" : hit_.set_up.front(), 0);
+  if (first.empty() || first.front().role != Statement::Role::begins) inject("BEGIN");
+  for (const auto& statement : hit_.set_up) inject(statement);
+  inject("Faultline has aborted this transaction", hit_.ends_cycle);
+  ledger_.open().set_up = hit_.set_up;
+  block_ = Block::aborted;
 }
 
 }  // namespace faultline::pg

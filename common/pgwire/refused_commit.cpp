@@ -15,7 +15,7 @@ Decision refuse(ClientFault& fault, const OpenTransaction& open) {
 Decision on_sync(const SessionView& session) {
   const auto& [fault, tracker, open, prepared, is_in_clients_block] = session;
   if (tracker.is_in_block() || tracker.state() == SessionState::copying) return {};
-  if (tracker.awaits_reply()) return {Action::hold};
+  if (tracker.awaits_reply()) return {.action = Action::hold};
   const bool has_only_commands =
       !open.write && std::ranges::all_of(open.seen.writes, &Transaction::Write::is_command);
   return tracker.has_failed() || has_only_commands ? Decision{} : refuse(fault, open);
@@ -35,7 +35,7 @@ Decision on_statements(const SessionView& session, const Request& request, std::
                                  std::ranges::none_of(all, &Statement::needs_block);
   // The results before this request decide whether its transaction may be hit.
   if (tracker.awaits_reply() && (!first.is_ordinary() || is_lone_command || commits_by_itself))
-    return {Action::hold};
+    return {.action = Action::hold};
   if (!is_lone_command && !first.is_commit()) {
     return {.needs_block =
                 commits_by_itself && fault.may_hit(open.with(all, request.bound, &fault, true))};

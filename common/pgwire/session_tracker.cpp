@@ -58,7 +58,7 @@ std::size_t SessionTracker::read_startup(std::string_view bytes) {
   }
   application_ = parameters_of(bytes.substr(0, size))["application_name"];
   state_ = is_own_application(application_) ? SessionState::ignored : SessionState::serving;
-  if (is_following()) note_sent({'S'});  // A login ends with ReadyForQuery too.
+  if (is_following()) note_sent({.type = 'S'});  // A login ends with ReadyForQuery too.
   return size;
 }
 
@@ -68,22 +68,13 @@ void SessionTracker::read_negotiation(char answer) {
 }
 
 Request SessionTracker::describe(std::string_view message, const GeneratedNames* generated) const {
-  Request request{message.front()};
+  Request request{.type = message.front()};
   auto body = message.substr(kHeaderBytes);
   if (is_one_of(request.type, "PBEC")) request.name = take_text(body);
   if (is_one_of(request.type, "QPF")) {
-    const std::string_view sql = request.type == 'F' ? sql_like_call(body) : take_text(body);
-    auto all = read_statements(sql, text_bytes_, generated);
-    const auto end = all.empty() ? 0 : all.back().end;
     const bool is_cut = request.type != 'F' && message.size() < size_of(message);
-    if (is_cut && end == sql.size() && end > 0 && all.back().writes < Statement::Writes::by_tag) {
-      all.back().writes = Statement::Writes::maybe;
-      all.back().is_unread = true;
-    }
-    if (review_) std::ranges::for_each(all, std::cref(review_));
-    request.can_be_split = request.type == 'Q' && !is_cut &&
-                           (end == sql.size() || read_statements(sql.substr(end), 0).empty());
-    request.statements = std::make_shared<const std::vector<Statement>>(std::move(all));
+    read_sql(request.type == 'F' ? sql_like_call(body) : take_text(body), is_cut, generated,
+             request);
   } else if (request.type == 'B') {
     const auto prepared = prepared_.find(take_text(body));
     if (prepared != prepared_.end()) request.statements = prepared->second.statements;
@@ -93,6 +84,21 @@ Request SessionTracker::describe(std::string_view message, const GeneratedNames*
     request.bound = portals_.at(request.name).bound;
   }
   return request;
+}
+
+void SessionTracker::read_sql(std::string_view sql, bool is_cut, const GeneratedNames* generated,
+                              Request& request) const {
+  auto all = read_statements(sql, text_bytes_, generated);
+  const auto end = all.empty() ? 0 : all.back().end;
+  const bool is_last_cut = is_cut && !all.empty() && end == sql.size();
+  if (is_last_cut && all.back().writes < Statement::Writes::by_tag) {
+    all.back().writes = Statement::Writes::maybe;
+    all.back().is_unread = true;
+  }
+  if (review_) std::ranges::for_each(all, std::cref(review_));
+  if (request.type == 'Q' && !is_cut)
+    request.can_be_split = end == sql.size() || read_statements(sql.substr(end), 0).empty();
+  request.statements = std::make_shared<const std::vector<Statement>>(std::move(all));
 }
 
 void SessionTracker::note_sent(Request request) {
@@ -139,18 +145,12 @@ Report SessionTracker::read_reply(std::string_view message) {
   if (!can_answer(type, pending_.empty() ? '\0' : pending_.front().type)) note_malformed();
   if (pending_.empty() || is_one_of(type, "ZSA") || !is_following()) return report;
   Request& request = pending_.front();
-  report = {&request, &request.next()};
+  report = {.request = &request, .statement = &request.next()};
   if (type == 'D' && needs_body(type))
     first_row_ = message.size() == size_of(message) ? yield_of_row(body) : Yield::full;
   report.is_ours = request.is_ours();
   if (type == 'D' && report.is_ours) report.answer = body;
-  if (type == 'G') note(SessionEvent::rows_requested);
-  // The server ignores the Sync that was sent before the client knew of the COPY.
-  if (type == 'G' && state_ == SessionState::copying && pending_.size() == 2 &&
-      pending_.back().type == 'S') {
-    pending_.pop_back();
-    commits_pending_ -= 1;
-  }
+  if (type == 'G') begin_copy();
   if (type == 's') suspended_ = request.name;
   // PortalSuspended and FunctionCallResponse take the place of a tag.
   if (is_one_of(type, "CsV")) read_tag(type == 'C' ? take_text(body) : "", report);
@@ -161,6 +161,15 @@ Report SessionTracker::read_reply(std::string_view message) {
     report.request = finish_request();
   }
   return report;
+}
+
+void SessionTracker::begin_copy() {
+  note(SessionEvent::rows_requested);
+  // The server ignores the Sync that was sent before the client knew of the COPY.
+  if (state_ == SessionState::copying && pending_.size() == 2 && pending_.back().type == 'S') {
+    pending_.pop_back();
+    commits_pending_ -= 1;
+  }
 }
 
 void SessionTracker::read_tag(std::string_view tag, Report& report) {

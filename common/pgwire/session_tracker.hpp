@@ -106,7 +106,11 @@ class SessionTracker {
  private:
   using Named = std::map<std::string, Request, std::less<>>;
   void note(SessionEvent event) { state_ = after(state_, event); }
+  /// Gives a request its statements. With `is_cut`, `sql` is only the beginning of its text.
+  void read_sql(std::string_view sql, bool is_cut, const GeneratedNames* generated,
+                Request& request) const;
   void keep_names(const Request& request);
+  void begin_copy();
   void read_tag(std::string_view tag, Report& report);
   void read_error(Report& report);
   void read_ready(char status, Report& report);

@@ -163,21 +163,24 @@ bool is_retry_savepoint(std::string_view name) {
   return key_of(name.substr(name.starts_with('"') ? 1 : 0, kPrefix.size())) == key_of(kPrefix);
 }
 
-/// Returns what the first words of a statement say.
-Statement read_beginning(const Token& verb, Tokens rest) {
+/// Returns the name of a savepoint as the server spells it.
+std::string savepoint_name(const Token& name) {
+  auto spelled = name.starts_with('"') ? std::string{name} : lower(name);
+  std::erase(spelled, '"');
+  return spelled;
+}
+
+/// Reads a statement that begins or ends a transaction or a savepoint. Returns false for any other.
+bool read_transaction_control(const Token& verb, Tokens rest, Statement& one) {
   using enum Statement::Role;
-  using enum Statement::Writes;
-  Statement one;
-  one.label = label_of(verb, rest);
-  const bool queries = is_query(verb, rest);
   const auto second = rest.next_after({"WORK", "TRANSACTION", "SAVEPOINT", "AND"});
-  one.runs_code = queries || is_word(verb, {"FETCH", "MOVE", "EXECUTE", "CALL", "DO"});
-  one.keeps_block = is_word(second, {"CHAIN"}) || is_word(verb, {"RELEASE"});
-  one.sets_up = is_word(verb, {"BEGIN", "START", "SET", "SAVEPOINT"});
   if (is_word(verb, {"BEGIN", "START"})) {
     one.role = begins;
   } else if (is_word(verb, {"COMMIT", "END"})) {
     one.role = is_word(second, {"PREPARED"}) ? commits_prepared : commits;
+  } else if (is_word(verb, {"SHOW"}) && is_word(second, {"COMMIT"})) {
+    one.shows_commit = is_word(rest.next(), {"TIMESTAMP"});
+    if (one.shows_commit) one.role = commits;
   } else if (is_word(verb, {"RELEASE"})) {
     one.needs_block = true;
     if (is_retry_savepoint(second)) one.role = commits;
@@ -187,10 +190,26 @@ Statement read_beginning(const Token& verb, Tokens rest) {
   } else if (is_word(verb, {"SAVEPOINT"})) {
     one.needs_block = true;
     one.sets_retry_savepoint = is_retry_savepoint(second);
-  } else if (is_word(verb, {"SHOW"}) && is_word(second, {"COMMIT"})) {
-    one.shows_commit = is_word(rest.next(), {"TIMESTAMP"});
-    if (one.shows_commit) one.role = commits;
-  } else if (is_word(verb, {"SELECT", "SHOW", "SET", "PREPARE", "DEALLOCATE"})) {
+  } else {
+    return false;
+  }
+  one.keeps_block = is_word(second, {"CHAIN"}) || is_word(verb, {"RELEASE"});
+  if (one.needs_block)
+    one.savepoint =
+        savepoint_name(is_word(second, {"TO"}) ? rest.next_after({"SAVEPOINT"}) : second);
+  return true;
+}
+
+/// Returns what the first words of a statement say.
+Statement read_beginning(const Token& verb, Tokens rest) {
+  using enum Statement::Writes;
+  Statement one;
+  one.label = label_of(verb, rest);
+  one.sets_up = is_word(verb, {"BEGIN", "START", "SET", "SAVEPOINT"});
+  if (read_transaction_control(verb, rest, one)) return one;
+  const bool queries = is_query(verb, rest);
+  one.runs_code = queries || is_word(verb, {"FETCH", "MOVE", "EXECUTE", "CALL", "DO"});
+  if (is_word(verb, {"SELECT", "SHOW", "SET", "PREPARE", "DEALLOCATE"})) {
     one.writes = never;
   } else if (queries || is_word(verb, {"FETCH", "MOVE", "CLOSE", "LOCK", "LISTEN", "UNLISTEN",
                                        "DISCARD", "RESET", "USE", "VACUUM", "ANALYZE"})) {
@@ -204,11 +223,6 @@ Statement read_beginning(const Token& verb, Tokens rest) {
   } else {
     one.writes = maybe;
     one.is_command = true;
-  }
-  if (one.needs_block) {
-    const auto name = is_word(second, {"TO"}) ? rest.next_after({"SAVEPOINT"}) : second;
-    one.savepoint = name.starts_with('"') ? std::string{name} : lower(name);
-    std::erase(one.savepoint, '"');
   }
   return one;
 }
@@ -269,8 +283,8 @@ void add_code_to_hashes(std::string_view quoted, const GeneratedNames* generated
 std::string_view name_used(const Recent& recent, std::string_view table) {
   if (recent[0] != "(") {
     const bool follows_schema = recent[1] == "." && recent[2] == table;
-    return (table.empty() ? is_word(recent[1], {"FROM", "TABLE"}) : follows_schema) ? recent[0]
-                                                                                    : Token{};
+    const bool is_table = table.empty() ? is_word(recent[1], {"FROM", "TABLE"}) : follows_schema;
+    return is_table ? recent[0] : Token{};
   }
   const bool is_call = recent[1].end() == recent[0].begin() && !recent[2].empty() &&
                        !is_word(recent[2], {"AS", ":", "WITH", "RECURSIVE"});
@@ -297,49 +311,87 @@ void read_query_token(const Recent& recent, const Tokens& rest, int depth, State
   }
 }
 
+/// Collects what the tokens of a query say about what it reads.
+class QuerySources {
+ public:
+  void read(const Recent& recent, const Tokens& rest, Statement& one) {
+    const Token& token = recent[0];
+    if (const auto name = name_used(recent, table_); function_.empty() && is_name(name))
+      (token == "(" ? function_ : table_) = name;
+    if (is_word(token, {"FROM"})) one.reads_table = true;
+    one.is_held |= is_word(token, {"HOLD"}) && is_word(recent[1], {"WITH"});
+    reads_past_ |=
+        is_word(token, {"TIME"}) && is_word(recent[1], {"SYSTEM"}) && is_word(recent[2], {"OF"});
+    reads_catalog_ |= names_catalog(recent, rest);
+  }
+
+  /// Completes a statement whose tokens have all been read.
+  void finish(Statement& one) const {
+    using enum Statement::Writes;
+    if (reads_catalog_) one.reads_table = false;
+    const auto name = function_.empty() ? table_ : function_;
+    if (!name.empty() && one.writes < by_tag)
+      std::erase(one.label.append(" ").append(name.substr(0, kLabelMax)), '"');
+    if (!reads_past_) return;
+    // AS OF SYSTEM TIME forbids every write, and CockroachDB refuses it in a transaction block.
+    if (one.writes <= maybe) one.writes = never;
+    one.runs_code = false;
+  }
+
+ private:
+  /// Returns whether the last token is a table or a schema of the catalog, and not a function.
+  static bool names_catalog(const Recent& recent, Tokens rest) {
+    const Token prefix{recent[0].substr(0, 3)};
+    if (!is_word(prefix, {"PG_"}) && !is_word(recent[0], {"INFORMATION_SCHEMA"})) return false;
+    return is_word(recent[1], {"FROM", "JOIN"}) || rest.next() != "(";
+  }
+
+  std::string_view function_;  ///< The first that it calls.
+  std::string_view table_;     ///< The first that it reads.
+  bool reads_catalog_ = false;
+  bool reads_past_ = false;
+};
+
+/// Counts the parentheses that are open, inside which a semicolon ends no statement.
+///
+/// The body of a function after BEGIN ATOMIC has semicolons too, and may have CASE … END. Elsewhere
+/// these words do not count, because a column may have their name.
+struct Nesting {
+  int depth = 0;
+  bool has_body = false;
+
+  void read(const Recent& recent, bool is_command) {
+    const Token& token = recent[0];
+    const bool begins_body = is_word(token, {"ATOMIC"}) && is_word(recent[1], {"BEGIN"});
+    has_body |= begins_body && is_command;
+    if (token == "(") ++depth;
+    if (token == ")") --depth;
+    if (!has_body) return;
+    if (begins_body || is_word(token, {"CASE"})) ++depth;
+    if (is_word(token, {"END"})) --depth;
+  }
+};
+
 /// Reads to the end of a statement.
 void read_rest(const Token& verb, Tokens& tokens, const GeneratedNames* generated, Statement& one) {
-  using enum Statement::Writes;
   const bool queries = is_query(verb, tokens);
   const bool fetches = is_word(verb, {"FETCH", "MOVE"});
-  bool reads_catalog = false;
-  bool reads_past = false;
-  bool has_body = false;
-  std::string_view function;
-  std::string_view table;
-  int depth = verb == "(" ? 1 : 0;
+  Nesting nesting{.depth = verb == "(" ? 1 : 0};
+  QuerySources sources;
   Recent recent{verb};
   add_to_hashes(recent, generated, one);
-  for (auto token = tokens.next(); !token.empty() && (token != ";" || depth > 0);
-       token = tokens.next()) {
+  for (auto token = tokens.next(); !token.empty(); token = tokens.next()) {
+    if (token == ";" && nesting.depth <= 0) break;
     recent = {token, recent[0], recent[1], recent[2]};
-    // The body of a function after BEGIN ATOMIC has semicolons too, and may have CASE … END.
-    // Elsewhere these words do not count, because a column may have their name.
-    const bool begins_body = is_word(token, {"ATOMIC"}) && is_word(recent[1], {"BEGIN"});
-    has_body |= begins_body && one.is_command;
-    if (token == "(" || (has_body && (begins_body || is_word(token, {"CASE"})))) ++depth;
-    if (token == ")" || (has_body && is_word(token, {"END"}))) --depth;
+    nesting.read(recent, one.is_command);
     // Drivers make up the names of cursors.
     if (!fetches && !is_word(recent[1], {"DECLARE"})) add_to_hashes(recent, generated, one);
     if (token.front() == '$' && is_word(verb, {"DO"})) add_code_to_hashes(token, generated, one);
     if (!queries) continue;
-    read_query_token(recent, tokens, depth, one);
-    if (const auto name = name_used(recent, table); function.empty() && is_name(name))
-      (token == "(" ? function : table) = name;
-    if (is_word(token, {"FROM"})) one.reads_table = true;
-    one.is_held |= is_word(token, {"HOLD"}) && is_word(recent[1], {"WITH"});
-    reads_past |=
-        is_word(token, {"TIME"}) && is_word(recent[1], {"SYSTEM"}) && is_word(recent[2], {"OF"});
-    if ((is_word(Token{token.substr(0, 3)}, {"PG_"}) || is_word(token, {"INFORMATION_SCHEMA"})) &&
-        (is_word(recent[1], {"FROM", "JOIN"}) || Tokens{tokens}.next() != "("))
-      reads_catalog = true;
+    read_query_token(recent, tokens, nesting.depth, one);
+    sources.read(recent, tokens, one);
   }
-  if (reads_catalog) one.reads_table = false;
-  if (const auto name = function.empty() ? table : function; !name.empty() && one.writes < by_tag)
-    std::erase(one.label.append(" ").append(name.substr(0, kLabelMax)), '"');
-  // AS OF SYSTEM TIME forbids every write, and CockroachDB refuses it in a transaction block.
-  if (reads_past && one.writes <= maybe) one.writes = never;
-  if (reads_past) one.runs_code = false;
+  sources.finish(one);
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ std::optional<TransactionId> TransactionId::parse(std::string_view text) {
   std::array<std::uint32_t, 3> numbers{};
   for (std::size_t i = 0; i < std::min(groups.size(), numbers.size()); ++i)
     std::from_chars(groups[i].data(), groups[i].data() + groups[i].size(), numbers.at(i), kBase);
-  const TransactionId id{numbers[0], numbers[1], numbers[2]};
+  const TransactionId id{.write = numbers[0], .statements = numbers[1], .values = numbers[2]};
   return id.text() == text ? std::optional{id} : std::nullopt;
 }
 
@@ -52,7 +52,8 @@ Yield yield_of_row(std::string_view body) {
                           has_only("0(),[]{}") || has_only("\0"sv) || has_only("\xff");
     (is_blank ? has_blank : has_value) = true;
   }
-  return !has_blank ? Yield::full : has_value ? Yield::partly_blank : Yield::blank;
+  if (!has_blank) return Yield::full;
+  return has_value ? Yield::partly_blank : Yield::blank;
 }
 
 std::int64_t Transaction::runs_of(std::uint32_t shape) const {
@@ -67,15 +68,17 @@ bool Transaction::has_room_for(const Statement& statement) const {
 
 Transaction::Place Transaction::place_of(const Statement& statement, std::uint32_t bound) const {
   const auto repeat = runs_of(statement.shape);
-  return {
-      {statement.shape, repeat > 0 ? id.statements : with_number(id.statements, statement.shape),
-       with_number(with_number(id.values, statement.values), bound)},
-      repeat,
-      with_number(statement.values, bound),
-      statement.label,
-      is_block,
-      std::chrono::steady_clock::now(),
-      places.empty() ? 1 : places.back().number + 1};
+  const TransactionId next{
+      .write = statement.shape,
+      .statements = repeat > 0 ? id.statements : with_number(id.statements, statement.shape),
+      .values = with_number(with_number(id.values, statement.values), bound)};
+  return {.id = next,
+          .repeat = repeat,
+          .values = with_number(statement.values, bound),
+          .label = statement.label,
+          .is_in_block = is_block,
+          .reached_at = std::chrono::steady_clock::now(),
+          .number = places.empty() ? 1 : places.back().number + 1};
 }
 
 void Transaction::keep(Place place) {
@@ -96,10 +99,13 @@ void Transaction::add(const Statement& statement, std::uint32_t bound, Yield yie
       known != runs_.end()) {
     known->count += 1;
   } else if (has_room_for(statement)) {
-    runs_.push_back({statement.shape, 1});
+    runs_.push_back({.shape = statement.shape, .count = 1});
     id.statements = with_number(id.statements, statement.shape);
-    if (may_write) id.write = statement.shape;
-    if (may_write) writes.push_back({statement.shape, statement.label, statement.is_command});
+    if (may_write) {
+      id.write = statement.shape;
+      writes.push_back(
+          {.shape = statement.shape, .label = statement.label, .is_command = statement.is_command});
+    }
   }
   for (Write& one : writes) {
     if (one.shape == statement.shape) one.yield = std::max(one.yield, yield);

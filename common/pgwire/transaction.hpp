@@ -18,7 +18,9 @@ struct TransactionId {
   std::uint32_t statements = 0;  ///< The shapes of all its statements.
   std::uint32_t values = 0;      ///< Their values; 0 stands for any.
 
-  [[nodiscard]] TransactionId with_any_values() const { return {write, statements, 0}; }
+  [[nodiscard]] TransactionId with_any_values() const {
+    return {.write = write, .statements = statements};
+  }
   /// Returns whether `seen` has these statements, and these values unless any will do.
   [[nodiscard]] bool names(const TransactionId& seen) const {
     return *this == seen || *this == seen.with_any_values();

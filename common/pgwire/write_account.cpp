@@ -8,31 +8,39 @@ namespace {
 
 void move_writes(const WriteCounts& from, WriteGroup group, WriteCounts& to) {
   for (const auto& [one, count] : from)
-    to[{one.group == WriteGroup::committed ? group : one.group, one.shape, one.label}] += count;
+    to[one.in(one.group == WriteGroup::committed ? group : one.group)] += count;
 }
 
 }  // namespace
 
 void WriteAccount::add(const Statement& statement, bool has_written, bool is_recorded) {
-  using enum WriteGroup;
   const auto& label = statement.label;
-  if (statement.needs_block && label != "SAVEPOINT") {
-    auto at = savepoints_.size();
-    while (at > 0 && savepoints_[at - 1].first != statement.savepoint) --at;
-    const auto group = label == "RELEASE" ? committed : rolled_back;
-    // An unknown savepoint may be older than all writes.
-    unwind(at > 0 ? at - 1 : 0, group);
-    if (at == 0) move_writes(std::exchange(outermost_, {}), group, outermost_);
-  }
-  if (statement.needs_block && label != "RELEASE") savepoints_.push_back({statement.savepoint, {}});
+  if (statement.needs_block) follow_savepoint(statement);
   // An INSERT counts even without rows, because a trigger may have put them into another table.
   const bool has_found_nothing = statement.writes == Statement::Writes::by_tag &&
                                  (label.starts_with("UPDATE") || label.starts_with("DELETE"));
   if (!has_written && (!statement.may_write() || has_found_nothing)) return;
+  const bool is_understood = is_recorded && !statement.is_unread;
+  const CountedWrite write{
+      .group = is_understood ? WriteGroup::committed : WriteGroup::not_understood,
+      .shape = statement.is_unread ? 0 : statement.shape,
+      .label = label.empty() ? "statements that it could not read" : label};
   auto& level = savepoints_.empty() ? outermost_ : savepoints_.back().second;
-  level[{is_recorded && !statement.is_unread ? committed : not_understood,
-         statement.is_unread ? 0 : statement.shape,
-         label.empty() ? "statements that it could not read" : label}] += 1;
+  level[write] += 1;
+}
+
+/// ROLLBACK TO ends its savepoint as RELEASE does, and then sets it again.
+void WriteAccount::follow_savepoint(const Statement& statement) {
+  const bool releases = statement.label == "RELEASE";
+  if (statement.label != "SAVEPOINT") {
+    auto at = savepoints_.size();
+    while (at > 0 && savepoints_[at - 1].first != statement.savepoint) --at;
+    const auto group = releases ? WriteGroup::committed : WriteGroup::rolled_back;
+    // An unknown savepoint may be older than all writes.
+    unwind(at > 0 ? at - 1 : 0, group);
+    if (at == 0) move_writes(std::exchange(outermost_, {}), group, outermost_);
+  }
+  if (!releases) savepoints_.emplace_back(statement.savepoint, WriteCounts{});
 }
 
 void WriteAccount::unwind(std::size_t savepoints, WriteGroup group) {

@@ -13,6 +13,10 @@ struct CountedWrite {
   WriteGroup group = WriteGroup::committed;
   std::uint32_t shape = 0;  ///< It is 0 for a statement that was not read to its end.
   std::string label;
+
+  [[nodiscard]] CountedWrite in(WriteGroup other) const {
+    return {.group = other, .shape = shape, .label = label};
+  }
   auto operator<=>(const CountedWrite&) const = default;
 };
 using WriteCounts = std::map<CountedWrite, std::int64_t>;
@@ -26,6 +30,7 @@ class WriteAccount {
   [[nodiscard]] WriteCounts close(WriteGroup group);
 
  private:
+  void follow_savepoint(const Statement& statement);
   /// Moves the writes since a savepoint to the level before it. Those that stand get `group`.
   void unwind(std::size_t savepoints, WriteGroup group);
 
