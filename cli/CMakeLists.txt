@@ -26,7 +26,7 @@ faultline_library(faultline_cli
     proxy/attempt.cpp proxy/control.cpp proxy/dialect_watch.cpp proxy/fault_request.cpp proxy/name_patterns.cpp proxy/proxy.cpp proxy/sweep.cpp proxy/upstream.cpp
     proxy/authentication.cpp proxy/client_tls.cpp proxy/reaction.cpp proxy/repeat_line.cpp proxy/summary.cpp proxy/survey.cpp proxy/url_options.cpp proxy/variables.cpp proxy/write_catalog.cpp
     proxy/host_choice.cpp
-    proxy/other_writers.cpp proxy/same_database.cpp
+    proxy/other_writers.cpp proxy/same_database.cpp proxy/user_code.cpp
     restart/node_state.cpp restart/obstacles.cpp restart/placeholders.cpp restart/restart_process.cpp restart/restart_progress.cpp
     restart/batch_choice.cpp restart/restart_tracker.cpp restart/rolling_restart.cpp restart/run_reservations.cpp
     scenario/mistakes.cpp scenario/scenario_file.cpp

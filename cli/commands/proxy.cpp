@@ -132,6 +132,12 @@ int run_proxy(ProxyFlags& flags) {
                 "the fault hit nothing, so this success shows nothing; check that the command uses "
                 "DATABASE_URL, and that skip and match leave a commit to hit");
   }
+  const bool has_additions = ran.additions.questions + ran.additions.blocks_without_hit > 0;
+  if (ran.code && has_additions && ran.hint.empty() && proxy.has_missed()) {
+    return fail(kCouldNotRun, "the fault hit nothing, and " + ran.sentence +
+                                  ". The proxy had added questions about writes or transaction "
+                                  "blocks, which may have caused this");
+  }
   if (*fault && proxy.fault()) tell_hits(*proxy.fault());
   if (ran.has_hung && proxy.fault() && !proxy.has_missed())
     return fail(kNo, "after the fault had hit, " + ran.sentence);

@@ -9,6 +9,7 @@
 #include "cli/proxy/variables.hpp"
 #include "cli/view/words.hpp"
 #include "cli/workload/command.hpp"
+#include "common/base/printable.hpp"
 
 namespace faultline::cli::proxy {
 
@@ -41,6 +42,19 @@ Attempt run_one(const std::string& name, workload::Command command, const Comman
   return done;
 }
 
+/// Returns a run as "cannot tell", because the server has refused what the proxy had added to it.
+Attempt refused(Attempt ran) {
+  ran.code.reset();
+  ran.has_hung = false;
+  ran.sentence =
+      "the proxy cannot work here, because the server refused a statement that the proxy had added "
+      "(" +
+      printable(ran.additions.refusal) +
+      "). The proxy needs BEGIN to roll a single statement back, and the catalog to count writes; "
+      "connect to the server itself, or to a pooler in transaction mode";
+  return ran;
+}
+
 }  // namespace
 
 Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<ProxyFault>& fault,
@@ -64,7 +78,9 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   proxy.dialect().clear();
   auto wanted = fault;
   if (wanted) wanted->awaits_writer = !commands.rival.empty();
+  const auto earlier = proxy.fault();
   const auto armed = wanted ? proxy.arm(*wanted) : nullptr;
+  if (armed) proxy.prepare_questions(*armed, interrupt);
   std::int64_t rival_runs = 0;
   Attempt rival{0, 0, ""};
   const auto run_rivals = [&] {
@@ -97,6 +113,8 @@ Attempt attempt(Proxy& proxy, const Commands& commands, const std::optional<Prox
   proxy.send_released();
   if (rival_thread.joinable()) rival_thread.join();
   if (rival.code != 0) return in_vain(rival);
+  if (last != earlier) ran.additions = last->additions();
+  if (!ran.additions.refusal.empty()) return refused(ran);
   if (ran.code && !is_settled)
     return {std::nullopt, 0, "the server still runs a statement of the command, which has ended"};
   if (!ran.code || commands.check.empty()) return ran;

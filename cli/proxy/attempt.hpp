@@ -31,6 +31,7 @@ struct Attempt {
   bool has_hung = false;  ///< The command has run into its timeout, and nothing else went wrong.
   std::string hint = {};  ///< Says that the command failed because it needs CockroachDB, if so.
   std::optional<ServerActivity> server = {};  ///< Known with `watches_server`, if the server says.
+  ClientFault::Additions additions = {};
 
   [[nodiscard]] bool has_passed() const { return code == 0 && command_code == 0; }
 };

@@ -105,8 +105,13 @@ Status Proxy::check_login(int interrupt) {
 
 void Proxy::read_catalog(Upstream& session) {
   if (!session.status()) return;
-  (void)catalog_.review_for(session, true);
+  catalog_.outdate();
+  (void)catalog_.knowledge_for(session);
   session.log_out();
+}
+
+void Proxy::prepare_questions(const ClientFault& fault, int interrupt) {
+  if (asks_about_writes(fault)) read_catalog(*log_in_at_server({}, interrupt));
 }
 
 bool Proxy::has_equal_hosts() const {
@@ -262,7 +267,7 @@ Status Proxy::log_in(Peer& caller, std::string startup) {
   caller.write(adapt_startup(startup, server_.options));
   const auto session = open_session(caller, startup);
   if (!session) return session.error();
-  auto review = catalog_.review_for(**session, false);
+  const auto knowledge = catalog_.knowledge_for(**session);
   if (!(*session)->status()) return (*session)->status();
   {
     const std::lock_guard lock(mutex_);
@@ -275,7 +280,7 @@ Status Proxy::log_in(Peer& caller, std::string startup) {
   };
   relay_.adopt(std::move(caller.socket), *session,
                std::make_shared<pg::Interceptor>(pg::parameters_of(startup)["application_name"],
-                                                 observe, std::move(review)),
+                                                 observe, knowledge),
                (*session)->greeting(), std::move(caller.tls));
   return kDone;
 }
@@ -289,6 +294,7 @@ void Proxy::cancel(const std::string& key) {
 
 std::shared_ptr<ClientFault> Proxy::arm(const ProxyFault& wanted) {
   auto next = std::make_shared<ClientFault>(wanted);
+  if (asks_about_writes(*next)) catalog_.outdate();
   const std::lock_guard lock(mutex_);  // Of two at once, the same one must win in the relay.
   relay_.arm(next);
   if (fault_ && fault_->hits().connections > 0) earlier_has_hit_ = true;

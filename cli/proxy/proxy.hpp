@@ -48,6 +48,8 @@ class Proxy {
 
   /// Replaces the fault, and returns the new one once it is in effect.
   std::shared_ptr<ClientFault> arm(const ProxyFault& wanted);
+  /// Reads the catalog for a fault that was just armed. Otherwise the next client's login does.
+  void prepare_questions(const ClientFault& fault, int interrupt);
   void disarm() { relay_.arm(nullptr); }
   /// Returns the fault that was armed last, which may have ended, or null.
   [[nodiscard]] std::shared_ptr<const ClientFault> fault() const;
@@ -79,6 +81,9 @@ class Proxy {
   [[nodiscard]] std::shared_ptr<Upstream> log_in_at_server(const Login& login, int stop);
   /// Learns what writes through a session of the proxy's own, if that has logged in, and ends it.
   void read_catalog(Upstream& session);
+  [[nodiscard]] bool asks_about_writes(const ClientFault& fault) const {
+    return !is_cockroachdb_ && fault.counts_all_writes();
+  }
   [[nodiscard]] OwnSessions own_sessions() const;
   void cancel(const std::string& key);
 

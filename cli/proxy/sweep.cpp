@@ -34,6 +34,11 @@ constexpr const char* kResetState = "; --before must reset all that a run change
 constexpr const char* kTooMany =
     "; raise --max-tries, or choose commits with --set match=TEXT or exclude=TEXT";
 
+constexpr const char* kQuestionsDisturb =
+    ". It passes when the proxy only relays, so the proxy's questions about writes may have caused "
+    "this";
+constexpr const char* kBlocksDisturb =
+    ". The proxy had put single statements into transaction blocks, which may have caused this";
 constexpr const char* kOthersWrote =
     "others wrote to the database during the command: the server counts more commits than passed "
     "the proxy, and had other sessions. Those writes were not tested. Make each connection of the "
@@ -193,21 +198,37 @@ class Sweep {
     }
   }
 
+  /// Repeats a failed run in which the proxy has asked about writes, and only relays this time.
+  bool passes_without_questions(const Run& failed) {
+    if (failed.ended.additions.questions == 0 || interrupt_.seen()) return false;
+    return attempt(proxy_, order_.commands, std::nullopt, interrupt_.descriptor()).has_passed();
+  }
+
+  /// Repeats a failed try in which the proxy has put more into transaction blocks than it has hit.
+  /// The fault now waits for an outcome that no transaction has, so it adds the blocks and no hit.
+  bool fails_for_blocks_alone(const Run& failed, const std::string& kind, FaultWords words) {
+    if (failed.ended.additions.blocks_without_hit == 0 || words.contains("at")) return false;
+    words["outcome"] = "1";
+    const auto run = run_with(kind, words, false);
+    return run.hits() == 0 && !run.has_passed();
+  }
+
   /// Runs the commands twice without a fault. Returns why no sweep can follow, or nothing.
   std::string take_survey() {
     auto first = run_for_survey();
     if (!first.has_passed()) {
       first.print_output();
-      return std::string{kFirstCase} + " must pass, but " + first.ended.sentence;
+      return std::string{kFirstCase} + " must pass, but " + first.ended.sentence +
+             (passes_without_questions(first) ? kQuestionsDisturb : "");
     }
     auto second = run_for_survey();
     allow_for_generated_names(first, second);
     if (!second.has_passed()) {
       second.print_output();
-      return "the first run without faults passed, but in the second " + second.ended.sentence +
-             (interrupt_.seen() || !second.ended.hint.empty()
-                  ? ""
-                  : std::string{". State may outlive a run"} + kResetState);
+      auto why = "the first run without faults passed, but in the second " + second.ended.sentence;
+      if (interrupt_.seen() || !second.ended.hint.empty()) return why;
+      if (passes_without_questions(second)) return why + kQuestionsDisturb;
+      return why + ". State may outlive a run" + kResetState;
     }
     note_late(first);
     note_late(second);
@@ -346,11 +367,16 @@ class Sweep {
       if (ended.code) {
         result.message = run.has_passed() ? "this run did not reach that commit"
                                           : "before any fault had hit, " + ended.sentence;
+        if (ended.additions.blocks_without_hit > 0) result.message += kBlocksDisturb;
       }
     } else if (ended.has_hung) {
       result = {result.name, kFailed, "after the fault had hit, " + ended.sentence};
     } else if (ended.code) {
       judge(run, wanted.kind, *words, tried);
+    }
+    if (result.problem == kFailed && fails_for_blocks_alone(run, wanted.kind, *words)) {
+      result.problem = kCannotTell;
+      result.message += std::string{", and it fails without a hit too"} + kBlocksDisturb;
     }
     may_be_broken_ = !run.has_passed() && (run.hits() == 0 || has_outsider());
     if (result.problem.empty()) return {{result.name}, wanted.label, tried.title, {}, tried.remark};

@@ -76,7 +76,8 @@ bool ClientFault::is_candidate(const pg::OpenTransaction& open) const {
 /// Returns whether a transaction has, or may still get, the id and the outcome that are asked for.
 bool ClientFault::is_named(const pg::OpenTransaction& open) const {
   if (order.outcome && !open.is_forecast && *order.outcome != open.seen.outcome()) return false;
-  return !order.transaction || open.is_id_unknown || order.transaction->names(open.seen.id);
+  if (!order.transaction || order.transaction->names(open.seen.id)) return true;
+  return std::ranges::contains(open.possible_last_writes, order.transaction->write);
 }
 
 bool ClientFault::is_selected(const pg::OpenTransaction& open) const {
@@ -148,6 +149,16 @@ void ClientFault::note_names(const pg::Statement& statement) {
   const std::lock_guard lock(mutex_);
   if (statement.touches_data() && record_.names.size() < kLogMax)
     record_.names.insert(statement.names.begin(), statement.names.end());
+}
+
+void ClientFault::note_refusal(std::string_view message) {
+  const std::lock_guard lock(mutex_);
+  if (refusal_.empty()) refusal_ = message;
+}
+
+ClientFault::Additions ClientFault::additions() const {
+  const std::lock_guard lock(mutex_);
+  return {.questions = questions_, .blocks_without_hit = blocks_without_hit_, .refusal = refusal_};
 }
 
 std::int64_t ClientFault::note_rollback() {

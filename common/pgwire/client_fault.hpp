@@ -63,6 +63,14 @@ class ClientFault : public HitCounter {
     pg::WriteCounts writes = {};
   };
 
+  /// What was added to the clients' sessions for this fault, apart from its hits. A client that
+  /// fails may have failed for that.
+  struct Additions {
+    std::int64_t questions = 0;           ///< The requests that got questions about their writes.
+    std::int64_t blocks_without_hit = 0;  ///< Our transaction blocks in which nothing was hit.
+    std::string refusal = {};  ///< The first message with which a server has refused an addition.
+  };
+
   explicit ClientFault(Order asked);
 
   /// Returns whether it can still hit something.
@@ -104,6 +112,9 @@ class ClientFault : public HitCounter {
   void note_writes(const pg::OpenTransaction& open, const pg::WriteCounts& writes);
   /// Keeps the names in a statement, for `record`.
   void note_names(const pg::Statement& statement);
+  void note_question() { questions_ += 1; }
+  void note_block_without_hit() { blocks_without_hit_ += 1; }
+  void note_refusal(std::string_view message);
   /// Takes note that a transaction was rolled back for error 40001, and returns its number.
   [[nodiscard]] std::int64_t note_rollback();
   /// Waits for the rollback with this number. Returns false if the fault is disarmed first.
@@ -115,6 +126,7 @@ class ClientFault : public HitCounter {
   /// Returns the verb and the table of the first hit, or nothing.
   [[nodiscard]] std::string first_hit() const;
   [[nodiscard]] Record record() const;
+  [[nodiscard]] Additions additions() const;
 
   static constexpr std::size_t kLogMax = 200'000;
   const Order order;
@@ -130,11 +142,14 @@ class ClientFault : public HitCounter {
   std::atomic<std::int64_t> seen_{0};
   std::atomic<bool> is_chosen_{false};  ///< What `percent` says about the next candidate.
   std::atomic<std::int64_t> released_{0};
+  std::atomic<std::int64_t> questions_{0};
+  std::atomic<std::int64_t> blocks_without_hit_{0};
   const std::shared_ptr<const void> reservations_ = std::make_shared<char>();
   std::condition_variable rolled_back_;
   mutable std::mutex mutex_;  // Guards all that follows.
   std::mt19937 random_;
   std::string first_hit_;
+  std::string refusal_;
   Record record_;
   std::optional<SteadyTime> first_hit_at_;
   std::int64_t rollbacks_ = 0;

@@ -61,8 +61,8 @@ std::string Interceptor::server_closed(ClientFault* fault) {
   call_.fault = fault;
   if (std::exchange(sight_, Sight::ended) == Sight::ended) return {};
   for (const Request& request : tracker_.pending()) {
-    if (is_one_of(request.type, "QEF") && !request.is_ours())
-      ledger_.add_unanswered(request.next(), fault);
+    const Statement* const next = request.next_of_client();
+    if (is_one_of(request.type, "QEF") && next != nullptr) ledger_.add_unanswered(*next, fault);
   }
   close_accounts(fault);
   end_transaction(false);
@@ -194,7 +194,9 @@ bool Interceptor::must_wait(char type) const {
 Request Interceptor::describe(std::string_view message) const {
   const ClientFault* const fault = call_.fault;
   const bool has_ids = fault != nullptr && fault->order.identifies_transactions();
-  return tracker_.describe(message, has_ids ? &fault->order.generated : nullptr);
+  auto request = tracker_.describe(message, has_ids ? &fault->order.generated : nullptr);
+  if (counts_rows()) counter_.review(request);
+  return request;
 }
 
 Decision Interceptor::decide(const Request& request) {
@@ -246,31 +248,34 @@ void Interceptor::pass(Request request, std::string_view message, const Decision
     first_part = query_.split(message, request, decision.statements, tracker_.is_in_block());
     message = first_part;
   }
-  // With standard_conforming_strings off, \' ends no string, and a question could land inside one.
-  const bool asks =
-      may_ask && counts_rows() &&
-      !(request.type == 'Q' && request.statements->size() > 1 && message.contains("\\'")) &&
-      counter_.choose(request, tracker_, is_in_clients_block(),
-                      call_.fault->order.identifies_transactions());
-  // A single statement reaches the server as it is, with a question before and after it.
-  const bool surrounds = asks && request.statements->size() == 1;
-  const bool hides_ready = surrounds && request.ends_cycle();
+  const auto asking = may_ask ? choose_questions(request, message) : Asking::none;
+  const bool hides_ready = asking == Asking::around && request.ends_cycle();
   request.hides_ready = hides_ready;
-  if (decision.needs_block || (hides_ready && !tracker_.is_in_block()))
-    open_block(request);
+  const bool needs_block = decision.needs_block || (hides_ready && !tracker_.is_in_block());
+  if (needs_block)
+    note_own_block(request);
   else
     hand_over_block(request);
-  if (surrounds) inject(kRowCount);
-  if (asks && !surrounds)
-    emit(call_.out.to_server, with_questions(message, request));
-  else
-    emit(call_.out.to_server, message);
+  if (asking == Asking::inside) {
+    call_.out.to_server += with_questions(message, counter_.question(), needs_block, request);
+    return tracker_.note_sent(std::move(request));
+  }
+  if (needs_block) inject("BEGIN");
+  if (asking == Asking::around) inject(counter_.question());
+  emit(call_.out.to_server, message);
   tracker_.note_sent(std::move(request));
-  if (surrounds) inject(kRowCount, hides_ready);
+  if (asking == Asking::around) inject(counter_.question(), hides_ready);
 }
 
-void Interceptor::open_block(const Request& request) {
-  inject("BEGIN");
+Asking Interceptor::choose_questions(Request& request, std::string_view message) {
+  if (!counts_rows()) return Asking::none;
+  const auto asking = counter_.choose(request, message, tracker_, is_in_clients_block(),
+                                      call_.fault->order.identifies_transactions());
+  if (asking != Asking::none) call_.fault->note_question();
+  return asking;
+}
+
+void Interceptor::note_own_block(const Request& request) {
   block_ = Block::injected;
   if (request.next().is_procedure()) reservation_ = call_.fault->reserve_hit();
 }
@@ -370,18 +375,22 @@ bool Interceptor::handle_reply(char type, const Report& report) {
   const auto stage = can_be_replaced ? CommitStage::reply_pending : CommitStage::too_late;
   if (type == 'Z') return handle_ready(report, stage);
   if (report.request == nullptr) return true;
-  // A deferred trigger may raise a notice in the COMMIT of an injected block.
-  if (type == 'N' && report.statement->is_commit() && !is_hit()) return true;
+  // A deferred trigger may raise a notice at the commit, which comes with our last question in a
+  // Query, or with the COMMIT of an injected block.
+  const bool may_commit = report.statement->is_commit() || !report.request->is_injected;
+  if (type == 'N' && may_commit && !is_hit()) return true;
   return handle_result(report, stage);
 }
 
 /// Gives the client a whole message, or holds it.
 void Interceptor::deliver(std::string_view message, const Report& report, bool follows_tag) {
-  if (follows_tag)
+  // Without our statement, a Query would have raised that notice before its last tag.
+  const bool overtakes_tag = report.is_ours && report.request->type == 'Q';
+  if (follows_tag && !overtakes_tag)
     tag_.hold_behind(message);
   else if (message.front() == 'C' && must_hold_tag())
     tag_.hold(message);
-  else if (!report.error.empty() && !report.request->questions.empty())
+  else if (!report.error.empty() && !report.request->additions.empty())
     call_.out.to_client += with_clients_position(report.error, *report.request);
   else
     emit(call_.out.to_client, message);
@@ -434,6 +443,13 @@ void Interceptor::handle_commit(const Report& report, CommitStage stage) {
 bool Interceptor::handle_error(const Report& report) {
   const Request& request = *report.request;
   const auto code = error_field(report.error, 'C');
+  if (must_send_again(report)) {
+    query_.send_again(request.without_additions);
+    counter_.skip_next_query();
+    return false;
+  }
+  if (call_.fault != nullptr && is_refusal_of_addition(report))
+    call_.fault->note_refusal(error_field(report.error, 'M'));
   query_.drop_rest();
   ledger_.add_count({}, call_.fault);
   // The client has got the error that has aborted the block, and expects no other.
@@ -456,6 +472,25 @@ bool Interceptor::handle_error(const Report& report) {
   return !is_hit();
 }
 
+/// A syntax error stops a Query before its first statement, and may quote our text. Outside a block
+/// it leaves nothing behind, so the client's own text can go again and get its own error.
+bool Interceptor::must_send_again(const Report& report) const {
+  const Request& request = *report.request;
+  if (request.additions.empty() || request.answered > 0 || !report.is_ours) return false;
+  if (tracker_.is_in_block() || replies_.is_inside_message()) return false;
+  return error_field(report.error, 'C') == "42601";
+}
+
+/// Returns whether an error is about something that we have added to the session.
+bool Interceptor::is_refusal_of_addition(const Report& report) const {
+  const auto code = error_field(report.error, 'C');
+  // PgBouncer in statement mode reports a protocol violation once it sees an open block.
+  if (code == "08P01") return block_ == Block::injected;
+  if (!report.is_ours || report.statement->is_commit() || is_hit()) return false;
+  // The role lacks a privilege, or the server a function or a feature.
+  return code == "42501" || code == "42883" || code == "0A000";
+}
+
 /// Ends a cycle of requests, and returns whether it is over for the client too.
 bool Interceptor::handle_ready(const Report& report, CommitStage stage) {
   if (hit_.stage == Hit::Stage::ending) return false;
@@ -464,8 +499,7 @@ bool Interceptor::handle_ready(const Report& report, CommitStage stage) {
   const bool must_end_block = block_ == Block::injected && tracker_.is_in_block();
   leave(Block::injected);
   if (must_end_block) {
-    const bool commits = !tracker_.has_failed() && !offer_commit(CommitStage::preventable);
-    end_on_server(commits ? "COMMIT" : "ROLLBACK", true);
+    end_own_block();
     return false;
   }
   if (report.end == Report::End::committed) offer_commit(stage);
@@ -475,6 +509,12 @@ bool Interceptor::handle_ready(const Report& report, CommitStage stage) {
   if (!query_.has_rest()) return !has_ended();
   requests_.put_back(query_.take_next());
   return hold_request();
+}
+
+void Interceptor::end_own_block() {
+  const bool commits = !tracker_.has_failed() && !offer_commit(CommitStage::preventable);
+  if (call_.fault != nullptr && !is_hit()) call_.fault->note_block_without_hit();
+  end_on_server(commits ? "COMMIT" : "ROLLBACK", true);
 }
 
 bool Interceptor::offer_commit(CommitStage stage, bool keeps_block) {

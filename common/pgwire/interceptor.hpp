@@ -32,8 +32,10 @@ class Interceptor {
   Interceptor() = default;
   /// Begins with a session that has logged in already.
   explicit Interceptor(std::string application, StatementObserver observer = {},
-                       StatementReview review = {})
-      : tracker_(std::move(application), std::move(review)), observer_(std::move(observer)) {}
+                       const WriteKnowledge& knowledge = {})
+      : tracker_(std::move(application), knowledge.review),
+        observer_(std::move(observer)),
+        counter_(knowledge) {}
 
   [[nodiscard]] Output from_client(std::string_view bytes, ClientFault* fault);
   [[nodiscard]] Output from_server(std::string_view bytes, ClientFault* fault);
@@ -130,7 +132,8 @@ class Interceptor {
   [[nodiscard]] bool restarts_aborted_block(const Statement& statement);
   [[nodiscard]] bool needs_earlier_results(const Request& request) const;
   void pass(Request request, std::string_view message, const Decision& decision, bool may_ask);
-  void open_block(const Request& request);
+  [[nodiscard]] Asking choose_questions(Request& request, std::string_view message);
+  void note_own_block(const Request& request);
   void hand_over_block(const Request& request);
   void replace(const Request& request, OpenTransaction hit);
   void inject(std::string_view sql, bool ends_cycle = false);
@@ -144,7 +147,10 @@ class Interceptor {
   [[nodiscard]] bool handle_result(const Report& report, CommitStage stage);
   void handle_commit(const Report& report, CommitStage stage);
   [[nodiscard]] bool handle_error(const Report& report);
+  [[nodiscard]] bool must_send_again(const Report& report) const;
+  [[nodiscard]] bool is_refusal_of_addition(const Report& report) const;
   [[nodiscard]] bool handle_ready(const Report& report, CommitStage stage);
+  void end_own_block();
   void release_tag() { tag_.release_to(call_.out.to_client); }
   /// Offers the commit of the open transaction to the fault, and returns whether it was hit.
   bool offer_commit(CommitStage stage, bool keeps_block = false);

@@ -41,11 +41,14 @@ OpenTransaction OpenTransaction::with(std::span<const Statement> statements, std
                                       const ClientFault* fault, bool will_run) const {
   auto longer = *this;
   longer.is_forecast = will_run;
-  // A procedure by itself may commit, so it must get a block only if it is to be hit.
-  longer.is_id_unknown =
-      will_run && std::ranges::any_of(statements, [&](const Statement& one) {
-        return one.awaits_count() && (statements.size() > 1 || !one.is_procedure());
-      });
+  // A statement by itself either writes and has its forecast id, or makes no commit that matters.
+  // A procedure may commit, so it must get a block only if it is to be hit.
+  const bool has_one_id =
+      statements.size() == 1 && (seen.writes.empty() || statements.front().is_procedure());
+  if (will_run && !has_one_id && std::ranges::any_of(statements, &Statement::awaits_count)) {
+    longer.possible_last_writes = {seen.id.write};
+    for (const Statement& one : statements) longer.possible_last_writes.push_back(one.shape);
+  }
   for (const Statement& one : statements)
     longer.add(one, bound, fault, will_run && one.writes == Statement::Writes::by_tag);
   return longer;

@@ -19,8 +19,10 @@ struct OpenTransaction {
   std::uint64_t excluded_by = 0;     ///< The fault whose `exclude` one of its statements contains.
   bool was_offered = false;          ///< The fault has already had its chance at this commit.
   bool is_forecast = false;          ///< It includes statements whose results are not known yet.
-  bool is_id_unknown = false;        ///< Its id depends on which of those statements will write.
   bool has_hidden_write = false;     ///< The words of one of its writes did not show that.
+  /// If its id depends on which statements of a forecast will write, these are the shapes that its
+  /// last write may have. Otherwise it is empty.
+  std::vector<std::uint32_t> possible_last_writes;
 
   /// Adds a statement that has succeeded. `fault` may be null.
   void add(const Statement& statement, std::uint32_t bound, const ClientFault* fault,

@@ -38,6 +38,15 @@ const Statement& Request::next() const {
   return statements && answered < statements->size() ? (*statements)[answered] : kUnknown;
 }
 
+const Statement* Request::next_of_client() const {
+  if (is_injected) return nullptr;
+  if (additions.empty()) return &next();
+  for (auto at = answered; at < statements->size(); ++at) {
+    if ((*statements)[at].count != Statement::Count::question) return &(*statements)[at];
+  }
+  return nullptr;
+}
+
 SessionTracker::SessionTracker(std::string application, StatementReview review)
     : state_(is_own_application(application) ? SessionState::ignored : SessionState::serving),
       application_(std::move(application)),

@@ -15,6 +15,12 @@ inline constexpr std::size_t kTextKeptMax = 16U << 10U;  ///< Of each statement.
 
 /// Describes a message to the server. A cycle is the requests up to one ReadyForQuery.
 struct Request {
+  /// A statement that we have added to the text of a Query. Both numbers count characters.
+  struct Addition {
+    std::size_t end = 0;
+    std::size_t size = 0;
+  };
+
   char type = 0;
   std::shared_ptr<const std::vector<Statement>> statements = {};  ///< Null if none are known.
   std::uint32_t bound = 0;    ///< The hash of the statements' parameters.
@@ -23,15 +29,18 @@ struct Request {
   bool is_injected = false;   ///< Faultline has sent it, and not the client.
   bool hides_ready = false;   ///< The client must not get its ReadyForQuery.
   std::size_t answered = 0;   ///< How many of its statements have their reply.
-  std::vector<std::size_t> questions = {};  ///< Where those in a Query end, in characters.
+  std::vector<Addition> additions = {};
+  std::string without_additions = {};  ///< The client's own message, if there are additions.
 
-  [[nodiscard]] bool has_own_part() const { return is_injected || !questions.empty(); }
+  [[nodiscard]] bool has_own_part() const { return is_injected || !additions.empty(); }
   [[nodiscard]] bool ends_cycle() const { return type == 'Q' || type == 'S' || type == 'F'; }
   [[nodiscard]] bool may_commit() const {
     return ends_cycle() || (type == 'E' && next().is_commit());
   }
   /// Returns the first statement that has no reply yet, or a placeholder for an unknown one.
   [[nodiscard]] const Statement& next() const;
+  /// Returns the first statement of the client's that has no reply yet, or null.
+  [[nodiscard]] const Statement* next_of_client() const;
   /// Returns whether the next reply is for Faultline, and not for the client.
   [[nodiscard]] bool is_ours() const {
     return is_injected || next().count == Statement::Count::question;

@@ -2,6 +2,7 @@
 
 #include <deque>
 #include <string>
+#include <utility>
 
 #include "common/pgwire/session_tracker.hpp"
 
@@ -15,6 +16,8 @@ class SplitQuery {
   /// part, and leaves only that part's statements in the request.
   [[nodiscard]] std::string split(std::string_view message, Request& request, std::size_t count,
                                   bool is_in_block);
+  /// Makes a Query the next part.
+  void send_again(std::string message) { rest_.push_front(std::move(message)); }
   [[nodiscard]] bool has_rest() const { return !rest_.empty(); }
   /// Removes the next part, and returns its message.
   [[nodiscard]] std::string take_next();

@@ -21,7 +21,13 @@ struct Statement {
     always,
   };
   /// Says whether PostgreSQL counts the rows that the statement changes. See RowCounter.
-  enum class Count : std::uint8_t { none, possible, asked, question };
+  enum class Count : std::uint8_t {
+    none,      ///< The server cannot count them.
+    needless,  ///< The statement runs none of the user's code, so its words and its tag say all.
+    possible,
+    asked,     ///< A question comes before and after it.
+    question,  ///< It is not the client's: we have added it to the client's Query.
+  };
 
   Role role = Role::other;
   Writes writes = Writes::never;
@@ -31,18 +37,19 @@ struct Statement {
   /// It is CockroachDB's SHOW COMMIT TIMESTAMP, which commits. In a block, the client still has to
   /// send COMMIT. Outside a block, it ends the implicit transaction before it.
   bool shows_commit = false;
-  bool sets_up = false;        ///< It is a BEGIN, SET or SAVEPOINT, which can be run again.
-  bool reads_table = false;    ///< It is a query of the user's tables, and not only of the catalog.
-  bool is_command = false;     ///< It may write, and may refuse a transaction block or commit it.
-  bool needs_block = false;    ///< It is about a savepoint, and so fails outside a block.
-  bool is_held = false;        ///< It declares a cursor WITH HOLD.
-  bool is_unread = false;      ///< A limit has kept a part of it, or all, from being read.
-  std::uint32_t shape = 0;     ///< The hash of its words, without its values and comments.
-  std::uint32_t values = 0;    ///< The hash of its values.
-  std::string label = {};      ///< Its verb and table, such as "INSERT payments". It has no value.
-  std::string text = {};       ///< Its beginning, as far as that was asked for.
-  std::size_t end = 0;         ///< The offset after it and its semicolon.
-  std::string savepoint = {};  ///< The savepoint that it names, as the server spells it.
+  bool sets_up = false;      ///< It is a BEGIN, SET or SAVEPOINT, which can be run again.
+  bool reads_table = false;  ///< It is a query of the user's tables, and not only of the catalog.
+  bool is_command = false;   ///< It may write, and may refuse a transaction block or commit it.
+  bool needs_block = false;  ///< It is about a savepoint, and so fails outside a block.
+  bool is_held = false;      ///< It declares a cursor WITH HOLD.
+  bool reads_own_text = false;  ///< It may see the text of its Query, as current_query() does.
+  bool is_unread = false;       ///< A limit has kept a part of it, or all, from being read.
+  std::uint32_t shape = 0;      ///< The hash of its words, without its values and comments.
+  std::uint32_t values = 0;     ///< The hash of its values.
+  std::string label = {};       ///< Its verb and table, such as "INSERT payments". It has no value.
+  std::string text = {};        ///< Its beginning, as far as that was asked for.
+  std::size_t end = 0;          ///< The offset after it and its semicolon.
+  std::string savepoint = {};   ///< The savepoint that it names, as the server spells it.
   bool sets_retry_savepoint = false;
   std::vector<std::string> names = {};  ///< The words of its shape, if they were asked for.
 

@@ -11,15 +11,20 @@ void move_writes(const WriteCounts& from, WriteGroup group, WriteCounts& to) {
     to[one.in(one.group == WriteGroup::committed ? group : one.group)] += count;
 }
 
+/// Returns whether a tag that counts no row means that the statement has written none. An INSERT
+/// may have a trigger that puts its rows into another table.
+bool trusts_empty_tag(const Statement& statement) {
+  if (statement.writes != Statement::Writes::by_tag) return false;
+  if (statement.count == Statement::Count::needless) return true;
+  return statement.label.starts_with("UPDATE") || statement.label.starts_with("DELETE");
+}
+
 }  // namespace
 
 void WriteAccount::add(const Statement& statement, bool has_written, bool is_recorded) {
   const auto& label = statement.label;
   if (statement.needs_block) follow_savepoint(statement);
-  // An INSERT counts even without rows, because a trigger may have put them into another table.
-  const bool has_found_nothing = statement.writes == Statement::Writes::by_tag &&
-                                 (label.starts_with("UPDATE") || label.starts_with("DELETE"));
-  if (!has_written && (!statement.may_write() || has_found_nothing)) return;
+  if (!has_written && (!statement.may_write() || trusts_empty_tag(statement))) return;
   const bool is_understood = is_recorded && !statement.is_unread;
   const CountedWrite write{
       .group = is_understood ? WriteGroup::committed : WriteGroup::not_understood,
