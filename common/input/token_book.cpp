@@ -3,6 +3,10 @@
 #include <algorithm>
 #include <memory>
 
+#include <fcntl.h>
+
+#include "common/base/descriptor.hpp"
+#include "common/base/log.hpp"
 #include "common/base/text.hpp"
 #include "common/input/text.hpp"
 
@@ -17,6 +21,19 @@ std::optional<Role> role_named(std::string_view name) {
     if (to_string(role) == name) return role;
   }
   return std::nullopt;
+}
+
+std::string mistake_in_line(int number, bool has_role) {
+  const std::string where = "line " + std::to_string(number) + " of the token file ";
+  if (!has_role) return where + "does not begin with viewer, operator or admin";
+  return where + "needs one token of at least " + std::to_string(kTokenSizeMin) +
+         " characters after the role, without blanks";
+}
+
+/// Returns whether this process can open no file at all, which says nothing about the token file.
+bool lacks_descriptors() {
+  const Descriptor any{::open("/", O_PATH | O_CLOEXEC)};
+  return !any;
 }
 
 }  // namespace
@@ -43,51 +60,48 @@ std::string_view to_string(Role role) {
 }
 
 Result<TokenBook> TokenBook::parse(std::string_view text) {
-  auto tokens = read_lines(text, false);
-  if (!tokens) return tokens.error();
-  return TokenBook{Renewed<Tokens>{std::move(tokens).value()}};
+  auto [tokens, mistake] = read_lines(text);
+  if (!mistake.empty()) return Error{ErrorCode::invalid, mistake};
+  return TokenBook{Renewed<Tokens>{std::move(tokens)}};
 }
 
 Result<TokenBook> TokenBook::from_file(const std::string& path) {
   const auto is_first = std::make_shared<bool>(true);
-  auto tokens = Renewed<Tokens>::create({path}, [path, is_first]() -> Result<Tokens> {
+  auto renewed = Renewed<Tokens>::create({path}, [path, is_first]() -> Result<Tokens> {
     const std::string where = "--web.token-file " + path;
+    const bool is_start = std::exchange(*is_first, false);
     const auto text = input::read_text_file(path);
-    if (!text) return Error{ErrorCode::invalid, where + " " + text.error().message};
-    // An empty file may be about to be written, so only a file with a comment revokes all tokens.
-    auto read = read_lines(*text, !std::exchange(*is_first, false) && text->contains("#"));
-    if (!read) return Error{ErrorCode::invalid, where + ": " + read.error().message};
-    return read;
+    auto [tokens, mistake] = text ? read_lines(*text) : Lines{{}, text.error().message};
+    if (mistake.empty()) return std::move(tokens);
+    const auto message = where + (text ? ": " : " ") + mistake;
+    // After an error, the tokens that were read before stay in use, and the file is tried again.
+    if (is_start || (!text && lacks_descriptors())) return Error{ErrorCode::invalid, message};
+    make_logger("files").warn("only the tokens on valid lines of the token file are accepted",
+                              {{"tokens", tokens.size()}, {"error", message}});
+    return std::move(tokens);
   });
-  if (!tokens) return tokens.error();
-  return TokenBook{std::move(tokens).value()};
+  if (!renewed) return renewed.error();
+  return TokenBook{std::move(renewed).value()};
 }
 
-Result<TokenBook::Tokens> TokenBook::read_lines(std::string_view text, bool may_be_none) {
-  Tokens tokens;
+TokenBook::Lines TokenBook::read_lines(std::string_view text) {
+  Lines lines;
   for (int number = 1; !text.empty(); ++number) {
     const auto end = std::min(text.find('\n'), text.size());
     const std::string_view line = input::without_blanks_around(text.substr(0, end));
     text.remove_prefix(std::min(end + 1, text.size()));
     if (line.empty() || line.starts_with('#')) continue;
-    const std::string where = "line " + std::to_string(number) + " of the token file ";
     const auto words = input::words_in(line);
     const auto role = role_named(words.empty() ? "" : words.front());
-    if (!role) {
-      return Error{ErrorCode::invalid, where + "does not begin with viewer, operator or admin"};
+    if (role && words.size() == 2 && words[1].size() >= kTokenSizeMin) {
+      lines.tokens.emplace_back(Entry{*role, number}, words[1]);
+    } else if (lines.mistake.empty()) {
+      lines.mistake = mistake_in_line(number, role.has_value());
     }
-    if (words.size() != 2 || words[1].size() < kTokenSizeMin) {
-      return Error{ErrorCode::invalid, where + "needs one token of at least " +
-                                           std::to_string(kTokenSizeMin) +
-                                           " characters after the role, without blanks"};
-    }
-    tokens.emplace_back(Entry{*role, number}, words[1]);
   }
-  if (tokens.empty() && !may_be_none) {
-    return Error{ErrorCode::invalid,
-                 "the token file has no token; write lines such as \"operator TOKEN\""};
-  }
-  return tokens;
+  if (lines.tokens.empty() && lines.mistake.empty())
+    lines.mistake = "the token file has no token; write lines such as \"operator TOKEN\"";
+  return lines;
 }
 
 std::optional<TokenBook::Entry> TokenBook::find(std::string_view token) const {

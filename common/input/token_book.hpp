@@ -28,8 +28,9 @@ class TokenBook {
 
   /// Parses the text of a token file. Fails with `invalid` and a line number, never the line.
   [[nodiscard]] static Result<TokenBook> parse(std::string_view text);
-  /// Reads a token file, and reads it again when it changes. A file with only comments is an error
-  /// at startup; later it revokes every token.
+  /// Reads a token file, and reads it again when it changes. At startup, a file with a mistake or
+  /// without a token is an error. Later, exactly the tokens on its valid lines are accepted, and
+  /// none if it is gone or cannot be read, so that no mistake keeps a removed token in use.
   [[nodiscard]] static Result<TokenBook> from_file(const std::string& path);
 
   /// Looks up a token in constant time, so that timing does not reveal parts of a token.
@@ -38,9 +39,13 @@ class TokenBook {
 
  private:
   using Tokens = std::vector<std::pair<Entry, std::string>>;
+  struct Lines {
+    Tokens tokens;        ///< Those of the valid lines.
+    std::string mistake;  ///< The first one; empty if there is none.
+  };
 
   explicit TokenBook(Renewed<Tokens> tokens) : tokens_(std::move(tokens)) {}
-  [[nodiscard]] static Result<Tokens> read_lines(std::string_view text, bool may_be_none);
+  [[nodiscard]] static Lines read_lines(std::string_view text);
 
   Renewed<Tokens> tokens_;
 };

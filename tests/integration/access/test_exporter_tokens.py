@@ -80,7 +80,7 @@ def test_only_an_operator_reserves_until_the_token_is_revoked(cleanup, tmp_path,
         return wire.call(f"{daemon.url}{ROUTE}/r-1", "DELETE", token=token).status
 
     assert (release(OPERATOR), release(OPERATOR[:-1])) == (404, 401)
-    (tmp_path / "tokens").write_text("# nobody\n")
+    (tmp_path / "tokens").write_text("")
     until(lambda: release(OPERATOR) == 401, 20, "the last token is revoked")
     assert release(None) == 401
 

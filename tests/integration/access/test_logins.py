@@ -225,14 +225,20 @@ def test_a_revoked_token_stops_working_and_a_new_one_works(cleanup, tmp_path):
 
     tokens.write_text(f"viewer {VIEWER}\noperator {NEW_TOKEN}\n")
     until(lambda: statuses() == [401, 200, 200], 20, "the file is read again")
-    tokens.write_text("viewer too-short\n")
+    tokens.write_text(f"viewer too-short\nviewer {VIEWER}\n")
     until(
-        lambda: statuses() == [401, 200, 200] and "line 1" in daemon.log.read_text(),
+        lambda: statuses() == [401, 200, 401] and "line 1" in daemon.log.read_text(),
         20,
-        "a broken file is logged",
+        "a mistake is logged, and keeps no removed token in use",
     )
-    tokens.write_text(f"# viewer {VIEWER}\n")
-    until(lambda: statuses() == [401, 401, 401], 20, "the last token is revoked")
+    for text in (f"# viewer {VIEWER}\n", "", "\xff\0", None):
+        tokens.write_text(f"viewer {VIEWER}\n")
+        until(lambda: statuses() == [401, 200, 401], 20, "the token is back")
+        if text is None:
+            tokens.unlink()
+        else:
+            tokens.write_text(text)
+        until(lambda: statuses() == [401, 401, 401], 20, f"the last token is revoked by {text!r}")
     assert NEW_TOKEN not in daemon.log.read_text()
 
 
