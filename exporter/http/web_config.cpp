@@ -216,10 +216,15 @@ std::string read_users(const input::Yaml& map, WebConfig& to) {
   return "";
 }
 
+/// Returns whether the file says nothing, as when a template or a secret was not filled in.
+bool is_empty(const input::Yaml& root) {
+  const auto has_section = [](const auto& entry) { return has_content(entry.second); };
+  return !root["basic_auth_users"].is_map() && std::ranges::none_of(root.entries(), has_section);
+}
+
 Result<WebConfig> read_root(const input::Yaml& root, const std::filesystem::path& folder) {
   WebConfig config;
-  if (root.is_null()) return config;
-  if (!root.is_map()) return Error{ErrorCode::invalid, "must be a map"};
+  if (!root.is_null() && !root.is_map()) return Error{ErrorCode::invalid, "must be a map"};
   if (root["rate_limit"]) {
     return Error{ErrorCode::invalid, "rate_limit is not supported here; a proxy can have one"};
   }
@@ -232,6 +237,11 @@ Result<WebConfig> read_root(const input::Yaml& root, const std::filesystem::path
     text = read_http(root["http_server_config"], config);
   if (text.empty() && has_content(root["basic_auth_users"])) {
     text = read_users(root["basic_auth_users"], config);
+  }
+  if (text.empty() && is_empty(root)) {
+    text =
+        "it is empty, and so protects nothing; add tls_server_config or basic_auth_users, or "
+        "write \"basic_auth_users: {}\" to serve without them";
   }
   if (!text.empty()) return Error{ErrorCode::invalid, text};
   return config;

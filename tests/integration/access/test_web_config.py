@@ -193,7 +193,7 @@ def test_a_web_config_that_is_wrong_stops_the_program_at_start(tmp_path):
                             ("tls_server_config:\n  cert_file: x.crt\n  key_file: x.key\n", "cert_file"),
                             ("basic_auth_users:\n  alice: secret\n", "basic_auth_users.alice is not a bcrypt hash"),
                             ("basic_auth_users: [\n", "line"), ("http_server_config:\n  http3: true\n", "http_server_config"),
-                            ("rate_limit:\n  burst: 1\n", "rate_limit is not supported here")):
+                            ("rate_limit:\n  burst: 1\n", "rate_limit is not supported here"), ("", "it is empty")):
         config.write_text(text)
         run = subprocess.run([BIN / "faultline-exporter", f"--web.config.file={config}", f"--web.listen-address={HOST}:0"],
                              capture_output=True, text=True, timeout=20)

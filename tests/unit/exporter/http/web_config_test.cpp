@@ -37,11 +37,13 @@ class WebConfigFile : public testing::Test {
   std::filesystem::path folder_;
 };
 
-TEST_F(WebConfigFile, EmptyMeansNeitherTlsNorLogins) {
-  const auto config = read("");
-  ASSERT_TRUE(config);
-  EXPECT_FALSE(config->tls);
-  EXPECT_TRUE(config->users.empty());
+TEST_F(WebConfigFile, AFileThatSaysNothingIsAnError) {
+  for (const auto* text : {"", "\n", "# later\n", "---\n", "{}\n", "basic_auth_users:\n",
+                           "tls_server_config: {}\nhttp_server_config:\n"}) {
+    const auto config = read(text);
+    ASSERT_FALSE(config) << text;
+    EXPECT_THAT(config.error().message, HasSubstr("it is empty")) << text;
+  }
 }
 
 TEST_F(WebConfigFile, FilesAreRelativeToItsFolder) {
