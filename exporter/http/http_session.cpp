@@ -95,6 +95,7 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
                        .if_none_match = request_->header("If-None-Match"),
                        .query = target.substr(std::min(target.size(), path.size() + 1)),
                        .host = request_->header("Host"),
+                       .is_https = is_https(),
                        .waiting = waiting_,
                        .is_abandoned = [this, path] { return is_abandoned(path); }};
     if (page.is_abandoned()) return refuse(abandoned());
@@ -133,6 +134,13 @@ class HttpSession final : public std::enable_shared_from_this<HttpSession> {
     if (!is_origin_allowed(page)) return foreign_origin();
     const auto gate = context_.web.current()->gate;
     return refusal_of(identify(*gate, request_->header("Authorization")));
+  }
+
+  /// A proxy's header names the scheme that the client used first, if there are several proxies.
+  [[nodiscard]] bool is_https() const {
+    const auto forwarded = request_->header("X-Forwarded-Proto");
+    if (!forwarded.empty()) return forwarded.starts_with("https");
+    return context_.web.current()->tls != nullptr;
   }
 
   [[nodiscard]] bool has_body() const { return request_->body_size() != 0U; }

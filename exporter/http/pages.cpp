@@ -254,7 +254,7 @@ Reply counter_page(Cluster& cluster, bool sends, Query& query) {
           }};
 }
 
-Reply targets_page(const Targets& targets, std::string_view host) {
+Reply targets_page(const Targets& targets, std::string_view host, bool is_https) {
   if (host.empty()) {
     return problem(400, "invalid",
                    "the Host header is missing: the list contains it as an address");
@@ -264,6 +264,7 @@ Reply targets_page(const Targets& targets, std::string_view host) {
     groups.push_back({{"targets", json::array({host})},
                       {"labels",
                        {{"__metrics_path__", kProbePath},
+                        {"__scheme__", is_https ? "https" : "http"},
                         {"__param_target", name},
                         {"instance", name},
                         {"cluster", name},

@@ -107,9 +107,9 @@ using ClusterPage = Reply (*)(const Subject& subject, Query& query);
 /// ?table=database.schema.table: which nodes have its leases.
 [[nodiscard]] Reply leaseholders_page(const Clusters& clusters, Query& query);
 
-/// /probe of this exporter for each target, at the address `host` by which it was asked, so that
-/// Prometheus needs no relabelling.
-[[nodiscard]] Reply targets_page(const Targets& targets, std::string_view host);
+/// /probe of this exporter for each target, at the address and with the scheme by which it was
+/// asked, so that Prometheus needs no relabelling.
+[[nodiscard]] Reply targets_page(const Targets& targets, std::string_view host, bool is_https);
 
 /// ?from=&to=&step=, all in milliseconds: what the stream sent in that time, as NDJSON. Without
 /// `from` the last 15 minutes until `to`, without `to` until now. Any thread.

@@ -167,7 +167,7 @@ Reply Routes::page(const Request& request) {
         api::encode(api::ExporterAccess{options_.tokens.has_value(), listens_beyond_loopback_}));
   }
   if (path == api::GateStatus::kPath) return json_page(api::encode(clusters_.gate()));
-  if (path == kTargetsPath) return targets_page(*targets(), request.host);
+  if (path == kTargetsPath) return targets_page(*targets(), request.host, request.is_https);
   if (path == kStreamPath && !has_main()) {
     return problem(404, "not_found",
                    "there is no main cluster to stream; this requires "

@@ -20,6 +20,7 @@ struct Request {
   std::string_view if_none_match = {};
   std::string_view query = {};  ///< What follows "?", still encoded.
   std::string_view host = {};   ///< By which name we were asked.
+  bool is_https = false;        ///< The client uses TLS, up to us or up to a proxy before us.
   Waiting waiting = {};
   std::string_view body = {};  ///< Only a recording to judge and the checks of a run are read.
   std::function<void()> free_body = [] {};

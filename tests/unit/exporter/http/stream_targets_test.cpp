@@ -87,6 +87,7 @@ TEST_F(TargetRoutes, ServiceDiscoveryListsTheTargetsWhereItWasAsked) {
   ASSERT_EQ(list.size(), 2U);
   EXPECT_EQ(list[0].at("targets"), nlohmann::json::array({"exporter:8095"}));
   EXPECT_EQ(list[0].at("labels").at("__metrics_path__"), "/probe");
+  EXPECT_EQ(list[0].at("labels").at("__scheme__"), "http");
   EXPECT_EQ(list[0].at("labels").at("__param_target"), "staging");
   EXPECT_EQ(list[0].at("labels").at("instance"), "staging");
   EXPECT_EQ(list[0].at("labels").at("cluster"), "staging");
