@@ -34,7 +34,7 @@ faultline_library(faultline_http
   SOURCES
     client/chaos_client.cpp client/connection.cpp client/exporter_client.cpp client/prometheus_client.cpp
     config/service_flags.cpp
-    net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_service.cpp net/tls_trust.cpp
+    net/calls.cpp net/exchange.cpp net/http_call.cpp net/http_service.cpp net/tls_trust.cpp net/certificate_dates.cpp
   LINKS faultline_common CURL::libcurl)
 
 # Apart, so that Beast's and Asio's templates for HTTP, TLS and WebSockets are compiled once.

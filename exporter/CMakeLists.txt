@@ -39,6 +39,7 @@ faultline_library(faultline_exporter
     admission/pod_watch.cpp admission/replica_notes.cpp admission/review.cpp config/cluster_config.cpp config/config.cpp config/targets_file.cpp http/confined.cpp http/gate.cpp
     http/http_session.cpp http/pages.cpp http/query.cpp http/question_pages.cpp http/question_queue.cpp
     http/reservation_access.cpp http/routes.cpp http/stream_server.cpp http/web.cpp http/web_config.cpp metrics/page.cpp
+    metrics/certificates.cpp
     metrics/self_stats.cpp recorder/recorder.cpp recorder/segment_files.cpp reports/reports.cpp reports/shelf.cpp
     reservations/reservation_config_map.cpp reservations/reservation_files.cpp websocket/hub.cpp websocket/outbox.cpp
     websocket/publication.cpp websocket/ranges_news.cpp websocket/ws_client.cpp websocket/ws_upgrade.cpp

@@ -91,7 +91,8 @@ std::string WatchedCluster::render_metrics(const stream::Collect& collect) const
   const auto now = clock_.wall();
   return metrics::render_cluster(board_.latest().get(), event_counts(), now, collect,
                                  questions::survival_gauges(board_.basis().get(), now),
-                                 &last_scrape_);
+                                 &last_scrape_) +
+         *certificate_metrics_.current();
 }
 
 Result<TableLeases> WatchedCluster::leaseholders(const std::string& table) {

@@ -8,6 +8,7 @@
 
 #include "common/cluster/ranges.hpp"
 #include "exporter/config/config.hpp"
+#include "exporter/metrics/certificates.hpp"
 #include "exporter/metrics/page.hpp"
 #include "exporter/observer.hpp"
 #include "exporter/questions/clusters.hpp"
@@ -90,6 +91,7 @@ class WatchedCluster final : public stream::Cluster {
   const std::shared_ptr<questions::Reservations> reservations_;
   observe::Observer observer_;
   mutable metrics::LastScrape last_scrape_;
+  const Renewed<std::string> certificate_metrics_ = metrics::watch_certificates(config_.login);
 };
 
 }  // namespace faultline::exporter

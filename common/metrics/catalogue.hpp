@@ -38,7 +38,7 @@ inline constexpr Metric kCatalogue[] = {
      "Whether the collector is currently disabled, because the cluster is too large for it or the "
      "key-value layer does not respond. Its success and duration are absent meanwhile."},
     {"faultline_cluster_info", Kind::info, "cluster_id,version,simulated",
-     "Information that the cluster reports about itself; always 1.", "gossip"},
+     "Information that the cluster reports about itself; always 1."},
     {"faultline_cluster_nodes_expected", Kind::gauge, "",
      "Nodes known, except those that are decommissioned, or dead without replicas."},
     {"faultline_cluster_nodes_up", Kind::gauge, "",
@@ -171,6 +171,16 @@ inline constexpr Metric kCatalogue[] = {
      "containers"},
     {"faultline_events_total", Kind::counter, "kind",
      "What changed in the cluster, by kind of event."},
+    {"faultline_certificate_expiry_timestamp_seconds", Kind::gauge, "certificate",
+     "When the exporter's client certificate for the cluster expires (client), or the last CA that "
+     "it trusts (ca), in seconds since the epoch; absent without such a file."},
+    {"faultline_certificate_lifetime_seconds", Kind::gauge, "certificate",
+     "For how long that certificate was issued."},
+    {"faultline_web_certificate_expiry_timestamp_seconds", Kind::gauge, "",
+     "When the certificate of the exporter's own port expires, in seconds since the epoch; absent "
+     "without TLS."},
+    {"faultline_web_certificate_lifetime_seconds", Kind::gauge, "",
+     "For how long the certificate of the exporter's own port was issued."},
     {"faultline_build_info", Kind::info, "version,compiler",
      "What this exporter was built from; always 1."},
     {"faultline_config_last_reload_successful", Kind::gauge, "",

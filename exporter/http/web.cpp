@@ -3,6 +3,8 @@
 #include <optional>
 #include <utility>
 
+#include "common/metrics/registry.hpp"
+#include "common/net/certificate_dates.hpp"
 #include "exporter/http/web_config.hpp"
 
 namespace faultline::stream {
@@ -24,6 +26,16 @@ std::string weakening_of(const WebConfig& last, const WebConfig& next) {
   return "";
 }
 
+/// Shows in the metrics when the server's certificate expires: Prometheus cannot scrape it then.
+void show_certificate(const std::string& file) {
+  const auto dates = net::dates_of_chain(file);
+  if (!dates) return;
+  metrics::gauge("faultline_web_certificate_expiry_timestamp_seconds")
+      .Set(static_cast<double>(dates->expires_at.time_since_epoch().count()));
+  metrics::gauge("faultline_web_certificate_lifetime_seconds")
+      .Set(static_cast<double>(dates->lifetime.count()));
+}
+
 Result<Web> web_of(const WebConfig& config, const WatchFile& watch) {
   Web web{nullptr, std::make_shared<Gate>(config.users), config.headers};
   if (!config.tls) return web;
@@ -33,6 +45,7 @@ Result<Web> web_of(const WebConfig& config, const WatchFile& watch) {
   auto tls = net::make_tls_context(*config.tls);
   if (!tls) return tls.error();
   web.tls = std::move(tls).value();
+  show_certificate(config.tls->cert_file);
   return web;
 }
 

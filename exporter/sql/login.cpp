@@ -79,8 +79,7 @@ std::string missing_credentials(const Login& login) {
 /// Lists the files that take part in the handshake, and the setting that named them.
 std::string certificate_advice(const Login& login, bool with_client) {
   std::vector<std::string> files;
-  if (auto ca = tls_parameter(login, "sslrootcert"); !ca.empty()) files.push_back(ca);
-  if (files.empty() && !login.certs_dir.empty()) files.push_back(login.certs_dir + "/ca.crt");
+  if (auto ca = authority_file(login); !ca.empty()) files.push_back(ca);
   if (const auto client = client_certificate(login); client && with_client) {
     files.insert(files.end(), {client->certificate, client->key});
   }
@@ -219,6 +218,11 @@ std::optional<std::string> user_of_certificate(const std::string& certs_dir) {
   const std::string user{name.data()};
   // A node's own certificate names no SQL user.
   return user.empty() || user == "node" ? std::nullopt : std::optional{user};
+}
+
+std::string authority_file(const Login& login) {
+  if (auto file = tls_parameter(login, "sslrootcert"); !file.empty()) return file;
+  return login.certs_dir.empty() ? "" : login.certs_dir + "/ca.crt";
 }
 
 Credentials credentials_of(const Login& login) {

@@ -44,6 +44,9 @@ struct ClientCertificate {
 /// named as by `cockroach cert` (client.USER.crt) or by Kubernetes (tls.crt).
 [[nodiscard]] std::optional<ClientCertificate> client_certificate(const Login& login);
 
+/// Returns the file of the CA that the nodes' certificates are verified with, or an empty string.
+[[nodiscard]] std::string authority_file(const Login& login);
+
 /// Returns the user that tls.crt is for, if the certs directory has no certificate of root.
 [[nodiscard]] std::optional<std::string> user_of_certificate(const std::string& certs_dir);
 

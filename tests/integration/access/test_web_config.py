@@ -14,7 +14,7 @@ import pytest
 import websockets
 
 import wire
-from certs import NEW_KEY
+from certs import NEW_KEY, expiry_of
 from cluster import BIN, HOST, Daemon, free_ports, until
 from local.processes import Process
 
@@ -185,6 +185,24 @@ def test_only_clients_with_a_certificate_of_the_ca_come_in_and_the_headers_are_s
     for other in (None, signed(tmp_path, "other", stranger)):
         with pytest.raises((ssl.SSLError, ConnectionError, http.client.RemoteDisconnected)):
             get(other)
+
+
+def test_with_tls_the_targets_are_listed_with_https_and_the_certificates_end_is_a_metric(guarded, tmp_path):
+    cert = certificate(tmp_path, "first")
+    guarded.write(cert, None)
+    (tmp_path / "targets.yml").write_text("targets:\n  shop:\n    cockroach.sql: 127.0.0.1:1\n")
+    guarded.daemon.argv.append(f"--targets.file={tmp_path}/targets.yml")
+    start_and_wait(guarded, cert, {})
+
+    def scheme(headers):
+        [target] = guarded.get("/sd/targets", cert, headers).json
+        return target["labels"]["__scheme__"]
+
+    assert [scheme({}), scheme({"X-Forwarded-Proto": "http"})] == ["https", "http"]
+    values = {family.name: family.samples[0].value
+              for family in wire.text_string_to_metric_families(guarded.get("/metrics", cert).text)}
+    assert values["faultline_web_certificate_expiry_timestamp_seconds"] == expiry_of(cert)
+    assert values["faultline_web_certificate_lifetime_seconds"] == 2 * 86400
 
 
 def test_a_web_config_that_is_wrong_stops_the_program_at_start(tmp_path):
