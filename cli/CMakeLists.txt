@@ -31,6 +31,7 @@ faultline_library(faultline_cli
     restart/batch_choice.cpp restart/restart_tracker.cpp restart/rolling_restart.cpp restart/run_reservations.cpp
     scenario/mistakes.cpp scenario/scenario_file.cpp
     view/advice_text.cpp view/plan_text.cpp view/report_text.cpp view/restart_text.cpp view/status_text.cpp view/table.cpp view/words.cpp
+    view/survival_document.cpp
     workload/check_attempts.cpp workload/command.cpp workload/definition.cpp workload/history.cpp workload/keeper.cpp
     workload/secret_forms.cpp workload/sql_access.cpp workload/trial.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/scenario_schema.cpp

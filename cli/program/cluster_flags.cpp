@@ -48,6 +48,12 @@ void ClusterFlags::add_prometheus_to(CLI::App& command, const std::string& headi
   }
 }
 
+void ClusterFlags::add_target_to(CLI::App& command) {
+  command
+      .add_option("--target", target_, "Ask about this cluster of the exporter's --targets.file")
+      ->type_name("NAME");
+}
+
 void ClusterFlags::add_sources_to(CLI::App& command) {
   const std::string heading = "To ask the cluster itself, without an exporter";
   add_cluster_to(command, heading);

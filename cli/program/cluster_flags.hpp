@@ -26,6 +26,8 @@ class ClusterFlags {
   void add_cluster_to(CLI::App& command, const std::string& heading);
   /// Adds those and the others with which a command reads the cluster in place of an exporter.
   void add_sources_to(CLI::App& command);
+  /// Adds --target, which chooses among the clusters of an exporter.
+  void add_target_to(CLI::App& command);
   /// Adds the exporter's --prometheus.* flags under that heading.
   void add_prometheus_to(CLI::App& command, const std::string& heading);
 
@@ -36,6 +38,8 @@ class ClusterFlags {
   /// Returns whether a flag says when a node has caught up.
   [[nodiscard]] bool has_catch_up_limit() const;
   [[nodiscard]] bool skips_exporter() const { return skips_exporter_; }
+  /// Returns the value of --target, or an empty string.
+  [[nodiscard]] const std::string& target() const { return target_; }
   /// Returns the value of --timeout, if it is given.
   [[nodiscard]] std::optional<milliseconds> timeout() const { return timeout_; }
 
@@ -51,6 +55,7 @@ class ClusterFlags {
 
   std::vector<std::string> given_;  ///< As --cockroach.sql=n1:26257.
   std::optional<milliseconds> timeout_;
+  std::string target_;
   bool skips_exporter_ = false;
 };
 

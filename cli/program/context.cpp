@@ -58,7 +58,8 @@ Result<std::unique_ptr<Context>> Context::find(const Settings& settings, const C
   // Nobody means the cluster of COCKROACH_URL with a command that can only go to the demo.
   const bool is_for_demo =
       *run && (*run)->command == "demo" && !may_use_url(needs) && !flags.names_cluster();
-  auto sql = flags.read(!is_for_demo && needs != Needs::nothing);
+  // A variable names the cluster that is usually meant, and --target another one.
+  auto sql = flags.read(!is_for_demo && needs != Needs::nothing && flags.target().empty());
   const bool needs_sql = flags.names_cluster() || needs == Needs::exporter_or_url ||
                          (may_use_url(needs) && daemons->exporter.named_by.empty());
   if (!sql && needs_sql) return sql.error();
@@ -66,6 +67,8 @@ Result<std::unique_ptr<Context>> Context::find(const Settings& settings, const C
       new Context(std::move(daemons).value(), std::move(sql), flags, needs, settings.wants_json())};
   if (flags.skips_exporter() && !found->reads_url())
     return Error{ErrorCode::invalid, "with --no-exporter, name the cluster with --url"};
+  if (flags.skips_exporter() && !flags.target().empty())
+    return Error{ErrorCode::invalid, "--target needs the exporter; leave out --no-exporter"};
   if (flags.has_catch_up_limit() && !found->reads_url()) return SourceChoice::limit_is_refused();
   if (needs == Needs::daemons || (needs == Needs::daemons_or_url && !found->reads_url())) {
     if (auto named = launch::use_names_of_running_faultline(); !named) return named.error();
@@ -87,7 +90,7 @@ bool Context::has_exporter() const {
 }
 
 bool Context::has_chaosd() const {
-  if (needs_ == Needs::nothing || flags_.skips_exporter()) return false;
+  if (needs_ == Needs::nothing || flags_.skips_exporter() || !flags_.target().empty()) return false;
   return !daemons_.chaosd.named_by.empty() || needs_ == Needs::chaosd || needs_ == Needs::daemons ||
          (needs_ == Needs::daemons_or_url && !reads_url());
 }
@@ -169,12 +172,13 @@ int Context::ask(Asking asking, DirectSource::Enough enough,
   const auto direct =
       reads_url() ? direct_source(std::move(patience), DirectSource::Purpose::questions, nullptr)
                   : nullptr;
-  SourceChoice sources{flags_.skips_exporter() ? nullptr : &cluster_,
-                       direct.get(),
-                       {.exporter = connection_text("the exporter", daemons_.exporter),
-                        .url = sql_->named_by.empty() ? "the default address" : sql_->named_by,
-                        .names_exporter = !daemons_.exporter.named_by.empty(),
-                        .has_catch_up_limit = flags_.has_catch_up_limit()}};
+  SourceChoice sources{
+      flags_.skips_exporter() ? nullptr : &cluster_,
+      direct.get(),
+      {.exporter = connection_text("the exporter", daemons_.exporter),
+       .url = sql_->named_by.empty() ? "the default address" : sql_->named_by,
+       .names_exporter = !daemons_.exporter.named_by.empty() || !flags_.target().empty(),
+       .has_catch_up_limit = flags_.has_catch_up_limit()}};
   if (!direct) return command(sources);
   std::quick_exit(final_exit_code(command(sources)));
 }

@@ -86,7 +86,7 @@ class Context {
   const Needs needs_;
   const bool is_silent_;  ///< Progress is not printed.
   net::AddressBook book_;
-  client::ExporterClient exporter_{daemons_.exporter.service, book_};
+  client::ExporterClient exporter_{daemons_.exporter.service, book_, flags_.target()};
   ExporterSource cluster_{exporter_};
   client::Connection to_chaosd_{"chaosd", "--chaosd", daemons_.chaosd.service, book_};
   client::ChaosClient chaosd_{to_chaosd_};

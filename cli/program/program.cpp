@@ -34,8 +34,9 @@ constexpr const char* kExitCodes = R"(Exit codes:
 Settings come from flags, then the environment, then ~/.config/faultline.yaml with lines such
 as "exporter: http://localhost:8095". If none of them names a daemon, a running `faultline demo` or
 `faultline up` is used. Answers come from faultline-exporter. Without one, give --url or a --cockroach
-flag to can-i, restart-plan, rolling-restart, survival or doctor. run uses these flags for its SQL
-checks. faultline-chaosd injects the faults. If these name different clusters, a command does nothing.)";
+flag to status, can-i, restart-plan, rolling-restart, survival or doctor. run uses these flags for its
+SQL checks. faultline-chaosd injects the faults. If these name different clusters, a command does
+nothing.)";
 
 /// The command that was reached, for its flags and the commands below it.
 const CLI::App& deepest(const CLI::App& app) {

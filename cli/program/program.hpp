@@ -41,6 +41,8 @@ class Program {
   }
   /// Lets the command read the cluster at --url in place of an exporter, and adds the flags for it.
   void add_source_flags(CLI::App& command, Needs needs = Needs::exporter_or_url) {
+    // chaosd has only one cluster, so a command that needs it cannot choose another.
+    if (needs == Needs::exporter_or_url) cluster_flags_.add_target_to(command);
     cluster_flags_.add_sources_to(command);
     set_needs(command, needs);
   }

@@ -57,19 +57,27 @@ std::string parameters_of(const api::ReserveRequest& request) {
 
 }  // namespace
 
-ExporterClient::ExporterClient(net::HttpService service, net::AddressBook& book)
-    : connection_("the exporter", "--exporter", std::move(service), book) {}
+ExporterClient::ExporterClient(net::HttpService service, net::AddressBook& book, std::string target)
+    : connection_("the exporter", "--exporter", std::move(service), book),
+      target_(std::move(target)) {}
+
+std::string ExporterClient::for_target(std::string path) const {
+  if (target_.empty()) return path;
+  if (!path.ends_with('?') && !path.ends_with('&')) path += path.contains('?') ? '&' : '?';
+  return path + "target=" + percent_encoded(target_);
+}
 
 Result<Received<ClusterSnapshot>> ExporterClient::state(milliseconds limit) {
-  auto document = connection_.get(kStateRoute, {{"verdict", kObject}, {"nodes", kList}}, limit);
+  auto document =
+      connection_.get(for_target(kStateRoute), {{"verdict", kObject}, {"nodes", kList}}, limit);
   if (document) return read_state(std::move(*document));
-  // Every exporter has this route, so a 404 comes from some other program.
-  return document.error().code == ErrorCode::not_found ? connection_.another_program()
-                                                       : document.error();
+  // Every exporter has this route, so without a target a 404 comes from some other program.
+  const bool lacks_route = document.error().code == ErrorCode::not_found && target_.empty();
+  return lacks_route ? connection_.another_program() : document.error();
 }
 
 Result<Ranges> ExporterClient::ranges() {
-  const auto document = connection_.get("/api/v1/ranges?leases=0", {{"tables", kList}});
+  const auto document = connection_.get(for_target("/api/v1/ranges?leases=0"), {{"tables", kList}});
   if (!document) return document.error();
   return wire::read_leniently<Ranges>(*document, wire::Texts::printable);
 }
@@ -78,14 +86,14 @@ Result<AlertsView> ExporterClient::alerts(const AlertLabels& match, milliseconds
   std::string target = std::string{AlertsView::kPath} + "?";
   for (const auto& [label, value] : match)
     target += text_parameter("label", std::string{label}.append("=").append(value));
-  const auto document = connection_.get(target, {{"selections", kList}}, limit);
+  const auto document = connection_.get(for_target(target), {{"selections", kList}}, limit);
   if (!document) return document.error();
   return wire::read_leniently<AlertsView>(*document, wire::Texts::printable);
 }
 
 Result<TableLeases> ExporterClient::leaseholders(const std::string& table, milliseconds limit) {
-  const auto document =
-      connection_.get(kLeaseholdersRoute + ("?table=" + percent_encoded(table)), {}, limit);
+  const auto document = connection_.get(
+      for_target(kLeaseholdersRoute + ("?table=" + percent_encoded(table))), {}, limit);
   if (!document) return document.error();
   // Read strictly, because the answer chooses the target of a fault.
   return wire::read<TableLeases>(wire::with_printable_texts(*document));
@@ -129,7 +137,8 @@ Result<Received<api::Reserved>> ExporterClient::reserve(const api::ReserveReques
                                                         const AskOptions& options) {
   const auto target = std::string{request.kPath} + "?" + parameters_of(request) +
                       "wait_ms=" + std::to_string(options.wait.count());
-  auto document = connection_.post(target, nullptr, {{"impact", kObject}}, options.limit);
+  auto document =
+      connection_.post(for_target(target), nullptr, {{"impact", kObject}}, options.limit);
   // A refusal is a problem document that also has the whole answer.
   const auto& failure = connection_.last_failure();
   if (failure.status == 409 && failure.problem.document.contains("impact"))
@@ -142,20 +151,21 @@ Result<Received<api::Reserved>> ExporterClient::reserve(const api::ReserveReques
 }
 
 Result<Received<api::ReservationList>> ExporterClient::reservations(milliseconds limit) {
-  return received<api::ReservationList>(with_401_as_forbidden(
-      connection_.get(std::string{api::ReserveRequest::kPath}, {kHasReservations}, limit)));
+  return received<api::ReservationList>(with_401_as_forbidden(connection_.get(
+      for_target(std::string{api::ReserveRequest::kPath}), {kHasReservations}, limit)));
 }
 
 Status ExporterClient::renew(const api::ReserveRequest& request) {
-  const auto renewed = with_401_as_forbidden(
-      connection_.post(std::string{request.kPath} + "/" + request.id + "?" + parameters_of(request),
-                       nullptr, {kHasReservations}));
+  const auto renewed = with_401_as_forbidden(connection_.post(
+      for_target(std::string{request.kPath} + "/" + request.id + "?" + parameters_of(request)),
+      nullptr, {kHasReservations}));
   return renewed ? Status{kDone} : renewed.error();
 }
 
 Status ExporterClient::release(const std::string& id) {
   const auto released = with_401_as_forbidden(connection_.remove(
-      std::string{api::ReserveRequest::kPath} + "/" + percent_encoded(id), {kHasReservations}));
+      for_target(std::string{api::ReserveRequest::kPath} + "/" + percent_encoded(id)),
+      {kHasReservations}));
   return released ? Status{kDone} : released.error();
 }
 
@@ -165,22 +175,22 @@ Result<Received<api::GateStatus>> ExporterClient::gate() {
 }
 
 Result<report::Report> ExporterClient::report(const std::string& id, milliseconds limit) {
-  const auto document = connection_.get(kReportsRoute + id, {{"faults", kList}}, limit);
+  const auto document = connection_.get(for_target(kReportsRoute + id), {{"faults", kList}}, limit);
   if (!document) return document.error();
   return read_report(*document);
 }
 
 Result<std::string> ExporterClient::report_text(const std::string& id, milliseconds limit,
                                                 const std::string& format) {
-  return connection_.get_text(kReportsRoute + id + (format.empty() ? "" : "?format=" + format),
-                              limit);
+  return connection_.get_text(
+      for_target(kReportsRoute + id + (format.empty() ? "" : "?format=" + format)), limit);
 }
 
 Result<std::string> ExporterClient::recording(const RecordingRequest& request, milliseconds limit) {
   std::string target = "/api/v1/recording?from=" + std::to_string(to_ms(request.from));
   if (request.to) target += "&to=" + std::to_string(to_ms(*request.to));
   if (request.step.count() > 0) target += "&step=" + std::to_string(request.step.count());
-  return connection_.get_text(target, limit);
+  return connection_.get_text(for_target(target), limit);
 }
 
 Result<nlohmann::json> ExporterClient::get_answer(std::string_view path, const std::string& query,
@@ -189,7 +199,7 @@ Result<nlohmann::json> ExporterClient::get_answer(std::string_view path, const s
   const auto target = std::string{path} + "?" + query +
                       (options.ignores_chaosd ? "chaosd=ignore&" : "") +
                       "wait_ms=" + std::to_string(options.wait.count());
-  return connection_.get(target, shape, options.limit);
+  return connection_.get(for_target(target), shape, options.limit);
 }
 
 Received<ClusterSnapshot> read_state(nlohmann::json document) {

@@ -34,8 +34,9 @@ class ExporterClient {
  public:
   static constexpr milliseconds kPatience = Connection::kPatience;
 
-  /// `book` must outlive the client.
-  ExporterClient(net::HttpService service, net::AddressBook& book);
+  /// `book` must outlive the client. `target` names a cluster of the exporter's targets file, which
+  /// all calls are then about; empty: its main cluster.
+  ExporterClient(net::HttpService service, net::AddressBook& book, std::string target = {});
 
   [[nodiscard]] Result<Received<ClusterSnapshot>> state(milliseconds limit = kPatience);
   /// Returns the ranges without leaseholders, which would cost the cluster one request per range.
@@ -73,11 +74,14 @@ class ExporterClient {
   [[nodiscard]] Connection& connection() { return connection_; }
 
  private:
+  /// Adds the target, if there is one, to a path that may have a query.
+  [[nodiscard]] std::string for_target(std::string path) const;
   /// `query` is empty or ends with "&".
   [[nodiscard]] Result<nlohmann::json> get_answer(std::string_view path, const std::string& query,
                                                   RequiredMembers shape, const AskOptions& options);
 
   Connection connection_;
+  std::string target_;
 };
 
 // These functions parse documents as the client does. They are pure.

@@ -9,6 +9,7 @@
 #include "common/base/text.hpp"
 #include "common/report/answer.hpp"
 #include "common/report/checks.hpp"
+#include "common/report/document.hpp"
 #include "common/report/sentences.hpp"
 #include "common/report/tables.hpp"
 #include "common/wire/json_read.hpp"
@@ -234,6 +235,14 @@ std::string to_markdown(const Report& report) {
 std::string to_markdown(const Unreported& run) {
   return "# " + cell(run.scenario) + " has no report\n\n**" + result_text(run) + "** " +
          cell(run.why) + "\n" + (run.checks.empty() ? "" : markdown_table(check_table(run.checks)));
+}
+
+std::string to_markdown(const Document& document) {
+  std::string text = "# " + cell(document.title) + "\n\n**" + cell(document.result_words) +
+                     "**\n\n" + cell(document.origin) + "\n";
+  for (const auto& one : document.paragraphs) text += "\n" + cell(one) + "\n";
+  for (const auto& table : document.tables) text += markdown_table(table);
+  return text;
 }
 
 std::string to_junit(const Report& report, std::string suite) {

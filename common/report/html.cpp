@@ -14,6 +14,7 @@
 #include "common/base/text.hpp"
 #include "common/report/answer.hpp"
 #include "common/report/checks.hpp"
+#include "common/report/document.hpp"
 #include "common/report/formats.hpp"
 #include "common/report/tables.hpp"
 
@@ -268,6 +269,15 @@ std::string to_html(const Unreported& run) {
          escape(run.scenario) + " has no report</h1>\n" + paragraph("summary", run.why) +
          (run.checks.empty() ? "" : section(check_table(run.checks))) + check_outputs(run.checks) +
          "</main>\n</body>\n</html>\n";
+}
+
+std::string to_html(const Document& document) {
+  std::string text = opening(document.title, nullptr, document.result, document.result_words) +
+                     "<h1>" + escape(document.title) + "</h1>\n" +
+                     paragraph("origin", document.origin);
+  for (const auto& one : document.paragraphs) text += paragraph("summary", one);
+  for (const auto& table : document.tables) text += section(table);
+  return text + "</main>\n</body>\n</html>\n";
 }
 
 std::optional<Replay> replay_with(const std::string& folder, std::string lines) {

@@ -258,6 +258,11 @@ Reply Routes::history(const Request& request, Query& query) const {
   if (history_.recorder == nullptr || history_.reports == nullptr) {
     return problem(404, "not_found", "this exporter records nothing");
   }
+  if (!query.all("target").empty()) {
+    return problem(404, "not_found",
+                   "recordings and reports exist only for the main cluster; give a cluster of "
+                   "--targets.file an exporter of its own to get them");
+  }
   return request.path == kRecordingPath
              ? recording_page(*history_.recorder, *history_.reports, query, request.is_abandoned)
              : reports_page(*history_.reports, request.path, query, request.is_abandoned);
