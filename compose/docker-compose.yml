@@ -8,7 +8,7 @@
 #   … --profile wal-failover up -d                               one more node, with a second disk
 
 x-node: &node
-  image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}  # Without a licence, it is throttled after 7 days: see docs/reference/compose.md.
+  image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.21}  # Without a licence, it is throttled after 7 days: see docs/reference/compose.md.
   # "no", because otherwise Docker restarts a killed node and ends the fault early.
   restart: "no"
   stop_grace_period: 60s  # Enough time to drain.
@@ -130,7 +130,7 @@ services:
 
   # Runs once. Also succeeds if the cluster is already initialized.
   init:
-    image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}
+    image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.21}
     restart: "no"
     networks: [cluster]
     entrypoint: [bash, -c]
@@ -152,7 +152,7 @@ services:
   # Runs once. Shortens the time after which the cluster declares a node dead and re-replicates its ranges; the default is 5 minutes.
   # Current releases allow 25 s or more. Older ones, such as v23.1, refuse less than 1m15s, and then get that.
   time-until-store-dead:
-    image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}
+    image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.21}
     profiles: [six]
     restart: "no"
     networks: [cluster]
@@ -339,7 +339,7 @@ services:
   # A secure cluster, set up as docs/PRODUCTION.md says, with its own exporter, chaosd and web UI. `--profile secure up -d secure-page` starts it alone.
   # Runs once. Creates the certificates: one for all nodes, root's, and that of the user faultline, which only the exporter gets.
   secure-certs:
-    image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}
+    image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.21}
     profiles: [secure]
     restart: "no"
     network_mode: none
@@ -395,7 +395,7 @@ services:
 
   # Runs once. The grants are those of docs/PRODUCTION.md; CREATEDB is for the probe.
   secure-init:
-    image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}
+    image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.21}
     profiles: [secure]
     restart: "no"
     networks: [cluster]
@@ -485,7 +485,7 @@ services:
 
   prometheus:
     <<: *tool
-    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
+    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.17.1}
     networks:
       cluster: {aliases: [prometheus.faultline.invalid]}
       tools: {}
@@ -498,7 +498,7 @@ services:
 
   alertmanager:
     <<: *tool
-    image: ${ALERTMANAGER_IMAGE:-prom/alertmanager:v0.28.1}
+    image: ${ALERTMANAGER_IMAGE:-prom/alertmanager:v0.35.1}
     command: [--config.file=/etc/alertmanager/alertmanager.yml, --storage.path=/alertmanager]
     networks: [cluster, tools]
     ports: ["127.0.0.1:${ALERTMANAGER_PORT:-9093}:9093"]
@@ -507,7 +507,7 @@ services:
 
   grafana:
     <<: *tool
-    image: ${GRAFANA_IMAGE:-grafana/grafana:12.1.1}
+    image: ${GRAFANA_IMAGE:-grafana/grafana:13.4.1}
     networks: [tools]
     ports: ["127.0.0.1:${GRAFANA_PORT:-3000}:3000"]
     environment:

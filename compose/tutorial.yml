@@ -7,7 +7,7 @@
 #   faultline up --containers 'roach*'
 
 x-node: &node
-  image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.11}
+  image: ${COCKROACH_IMAGE:-cockroachdb/cockroach:v25.4.21}
   networks: [roachnet]
 
 services:

@@ -13,7 +13,7 @@
 namespace faultline::sql {
 
 // All SQL that depends on the server's version or on what a user may see. What the sources ask
-// otherwise is made of columns that v22.1 to v26.2 have in common. An empty version: not known.
+// otherwise is made of columns that v22.1 to v26.3 have in common. An empty version: not known.
 
 /// A CockroachDB release; alphas and betas count as the release that they lead to.
 struct ServerVersion {
@@ -23,8 +23,8 @@ struct ServerVersion {
   auto operator<=>(const ServerVersion&) const = default;
 };
 
-/// The newest release whose source and documentation Faultline was checked against.
-inline constexpr ServerVersion kNewestKnown{26, 2, INT32_MAX};
+/// The newest release whose documentation Faultline was checked against.
+inline constexpr ServerVersion kNewestKnown{26, 3, INT32_MAX};
 
 /// Out of the session's crdb_version, as "CockroachDB CCL v23.1.14 (linux amd64, …)". Empty
 /// for anything else: server_version is a made-up PostgreSQL version and no help. Pure.
