@@ -1,10 +1,10 @@
-# For compose/ (profile observability). Elsewhere: copy both jobs, and the rules. Every job needs the label `cluster`.
+# For compose/ (profile observability). docs/PRODUCTION.md has the configuration for a Prometheus of your own.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
   external_labels:
-    # Every alert links to its runbook there. Caddy serves docs/runbooks at /runbooks. compose/ sets the variable; Prometheus before
-    # 3.0 needs --enable-feature=expand-external-labels for it, or write the address here.
+    # Every alert links to its runbook there. compose/ sets the variable, which needs Prometheus 3. Do not copy this to another
+    # Prometheus: an external label is added to every series that it sends out.
     runbooks: ${FAULTLINE_RUNBOOKS_URL}
 
 rule_files:

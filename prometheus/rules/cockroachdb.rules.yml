@@ -1,5 +1,6 @@
-# Cockroach Labs' essential alerts, on the metrics of the nodes themselves (/_status/vars). prometheus/README.md says which of theirs are
-# left out, and why. `instance` is the node's HTTP address. Thresholds are theirs where they give one.
+# Cockroach Labs' essential alerts, on the metrics of the nodes themselves (/_status/vars). docs/reference/alert-rules.md says which
+# of theirs are left out, and why. `instance` is the node's HTTP address. Thresholds are theirs where they give one.
+# The last alerts read what faultline.rules.yml records, so load both files.
 #
 # With child metrics a series has children by database, application or virtual cluster, and a total unless
 # server.child_metrics.include_aggregate.enabled is off. `TOTAL or ignoring (LABELS) ALL` is the total if there is one, else the children.
@@ -18,7 +19,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left (store {{ $labels.store }}).'
           description: When the disk is full, the node exits.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachDiskFull.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachDiskFull.md'
 
       - alert: CockroachDiskSpaceLow
         expr: capacity_available{store!=""} / capacity{store!=""} < 0.3
@@ -29,7 +30,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left (store {{ $labels.store }}).'
           description: It has been below 30 % for a day. When a node fails, the others need room for its replicas.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachDiskSpaceLow.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachDiskSpaceLow.md'
 
       - alert: CockroachWriteStalls
         expr: increase(storage_write_stalls[5m]) >= 5
@@ -41,7 +42,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.instance }} is stalling writes (store {{ $labels.store }}).'
           description: 'The storage engine stalled writes {{ $value | humanize }} times in 5 minutes, because the disk cannot keep up.'
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachWriteStalls.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachWriteStalls.md'
 
       - alert: CockroachDiskSlow
         expr: increase(storage_disk_slow[10m]) > 0
@@ -52,19 +53,36 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: the disk of {{ $labels.instance }} is stalling (store {{ $labels.store }}).'
           description: Disk operations took several seconds. If one takes 20 s, the node exits.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachDiskSlow.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachDiskSlow.md'
 
       # 0: there is no such certificate. Those that clients present are left out: they may be made to last for hours.
-      # With the CockroachDB operator, the HTTP port's certificate (ui) lasts 28 days and is renewed 2 days before
-      # its end. So these two alerts leave it alone until its last day, unless it was seen with over 30 days left.
-      - alert: CockroachCertificateExpires
+      # The second form is that of the nodes' /metrics.
+      - record: instance:security_certificate_expiration:timestamp
         expr: >-
           label_replace({__name__=~"security_certificate_expiration_.+",__name__!="security_certificate_expiration_client"} > 0,
-          "certificate", "$1", "__name__", "security_certificate_expiration_(.+)") - time() < 3 * 86400
+          "certificate", "$1", "__name__", "security_certificate_expiration_(.+)")
+          or label_replace(security_certificate_expiration{certificate_type!="client"} > 0, "certificate", "$1", "certificate_type", "(.+)")
+
+      # With the CockroachDB operator, the HTTP port's certificate (ui) lasts 28 days and is renewed 2 days before its end. This rule
+      # records the others: those that were seen with over 30 days left. It reads itself, because Prometheus keeps only 15 days.
+      - record: instance:security_certificate_expiration:long_lived
+        expr: >-
+          instance:security_certificate_expiration:timestamp > time() + 30 * 86400
+          or instance:security_certificate_expiration:timestamp == last_over_time(instance:security_certificate_expiration:long_lived[1d])
+          or instance:security_certificate_expiration:timestamp
+          and ignoring (certificate) max_over_time((security_certificate_expiration_ui - time())[14d:6h]) > 30 * 86400
+
+      # A ui certificate that may be the operator's counts only on its last day.
+      - record: instance:security_certificate_expiration:seconds_left
+        expr: >-
+          instance:security_certificate_expiration:timestamp - time()
           unless (
-            label_replace(security_certificate_expiration_ui - time() > 86400, "certificate", "ui", "", "")
-            unless ignoring (certificate) max_over_time((security_certificate_expiration_ui - time())[30d:6h]) > 30 * 86400
+            instance:security_certificate_expiration:timestamp{certificate="ui"} > time() + 86400
+            unless instance:security_certificate_expiration:long_lived
           )
+
+      - alert: CockroachCertificateExpires
+        expr: instance:security_certificate_expiration:seconds_left < 3 * 86400
         for: 5m
         keep_firing_for: 5m
         labels:
@@ -72,16 +90,10 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: the {{ $labels.certificate }} certificate of {{ $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.'
           description: Once it expires, nodes and clients cannot connect. Certificates that were issued together expire together.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachCertificateExpires.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachCertificateExpires.md'
 
       - alert: CockroachCertificateExpiresSoon
-        expr: >-
-          label_replace({__name__=~"security_certificate_expiration_.+",__name__!="security_certificate_expiration_client"} > 0,
-          "certificate", "$1", "__name__", "security_certificate_expiration_(.+)") - time() < 21 * 86400
-          unless (
-            label_replace(security_certificate_expiration_ui - time() > 86400, "certificate", "ui", "", "")
-            unless ignoring (certificate) max_over_time((security_certificate_expiration_ui - time())[30d:6h]) > 30 * 86400
-          )
+        expr: instance:security_certificate_expiration:seconds_left < 21 * 86400
         for: 1h
         keep_firing_for: 1h
         labels:
@@ -89,7 +101,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: the {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within 3 weeks.'
           description: Replace it now. Nodes read new certificates on SIGHUP, without a restart.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachCertificateExpiresSoon.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachCertificateExpiresSoon.md'
 
       # 0: there is no licence. Negative: it has expired.
       - alert: CockroachLicenseExpires
@@ -101,7 +113,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: the licence {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.'
           description: From v24.3 on, a cluster without a valid licence may be limited to 5 open transactions.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachLicenseExpires.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachLicenseExpires.md'
 
       # The average: the buckets of older releases appear only with their first value.
       - alert: CockroachHeartbeatsSlow
@@ -114,7 +126,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: liveness heartbeats of {{ $labels.instance }} take {{ $value | humanizeDuration }}.'
           description: When they take several seconds, the node loses liveness and gets no new replicas or leases. Before v25.2 it also loses its leases.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachHeartbeatsSlow.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachHeartbeatsSlow.md'
 
       - alert: CockroachBreakersTripped
         expr: sum by (cluster, instance) (kv_replica_circuit_breaker_num_tripped_replicas) > 0
@@ -126,7 +138,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: replicas on {{ $labels.instance }} are rejecting requests: {{ $value | humanize }}.'
           description: Their circuit breakers have tripped, because they could not replicate writes for a minute or more.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachBreakersTripped.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachBreakersTripped.md'
 
       - alert: CockroachRequestsStuck
         expr: sum by (cluster, instance) (requests_slow_raft) > 0
@@ -138,7 +150,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: requests are stuck in replication on {{ $labels.instance }}: {{ $value | humanize }}.'
           description: A range or a replica is unavailable, or its leader and its leaseholder are different nodes.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachRequestsStuck.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachRequestsStuck.md'
 
       - alert: CockroachRangesUnderreplicated
         expr: sum by (cluster) (ranges_underreplicated) > 0
@@ -150,7 +162,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: ranges have been under-replicated for an hour: {{ $value | humanize }}.'
           description: The cluster has not been able to re-replicate them.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachRangesUnderreplicated.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachRangesUnderreplicated.md'
 
       - alert: CockroachClockOffset
         expr: abs(clock_offset_meannanos) / 1e9 > 0.2
@@ -161,7 +173,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: the clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off.'
           description: A node exits when its offset reaches 80 % of --max-offset (400 ms by default).
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachClockOffset.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachClockOffset.md'
 
       - alert: CockroachCPUHigh
         expr: sys_cpu_combined_percent_normalized > 0.8
@@ -172,7 +184,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.instance }} has used {{ $value | humanizePercentage }} of its CPU for hours.'
           description: An overloaded node slows down the entire cluster, and may lose its leases.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachCPUHigh.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachCPUHigh.md'
 
       - alert: CockroachReadAmplification
         expr: rocksdb_read_amplification > 50
@@ -183,7 +195,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.instance }} reads {{ $value | humanize }} files for one key (store {{ $labels.store }}).'
           description: A healthy store reads fewer than 10. The disk or the CPU is too slow for compactions.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachReadAmplification.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachReadAmplification.md'
 
       - alert: CockroachFileDescriptors
         expr: sys_fd_open / sys_fd_softlimit > 0.8
@@ -194,7 +206,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
           description: When they run out, the node cannot accept connections or open files.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachFileDescriptors.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachFileDescriptors.md'
 
       - alert: CockroachVersionsDiffer
         expr: count by (cluster) (group by (cluster, tag) (build_timestamp)) > 1
@@ -205,7 +217,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: its nodes have run {{ $value | humanize }} different versions for 4 hours.'
           description: An upgrade has not reached all nodes.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachVersionsDiffer.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachVersionsDiffer.md'
 
       # Clusters with little traffic do not count: one failed statement of ten is 10 %.
       - alert: CockroachStatementsFail
@@ -222,7 +234,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: {{ $value | humanizePercentage }} of SQL statements are failing.'
           description: The threshold of 5 % is a default. Adjust it to the error rate that your applications tolerate.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachStatementsFail.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachStatementsFail.md'
 
       # 1 % of fewer than 100 statements is less than one. An upgrade may change the buckets, and the
       # quantile is wrong for as long as the window has buckets that the node no longer exports.
@@ -242,7 +254,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: 1 % of the SQL statements through {{ $labels.instance }} take longer than {{ $value | humanizeDuration }}.'
           description: The threshold of 1 s is a default. Adjust it to the latency that your applications tolerate.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachStatementsSlow.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachStatementsSlow.md'
 
       - alert: CockroachIntentBuildup
         expr: sum by (cluster, instance) (intentcount{tenant_id=""} or ignoring (tenant_id) intentcount) > 1e7
@@ -253,7 +265,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.instance }} holds {{ $value | humanize }} write intents.'
           description: A very large transaction has locked many rows, and blocks other transactions.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachIntentBuildup.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachIntentBuildup.md'
 
       - alert: CockroachBackupFailed
         expr: sum by (cluster) (increase(schedules_BACKUP_failed[6h])) > 0
@@ -262,7 +274,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: a scheduled backup has failed.'
           description: The alert keeps firing for 6 hours after the last failure. Check that a later backup has succeeded.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachBackupFailed.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachBackupFailed.md'
 
       - alert: CockroachChangefeedFailed
         expr: sum by (cluster) (increase(changefeed_failures[1h])) > 0
@@ -271,7 +283,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: a changefeed has failed and will not restart by itself.'
           description: Recreate it before the changes are garbage-collected, or its consumers will miss them.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachChangefeedFailed.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachChangefeedFailed.md'
 
       - alert: CockroachChangefeedBehind
         expr: max by (cluster) (changefeed_max_behind_nanos) / 1e9 > 600
@@ -283,7 +295,7 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: a changefeed is {{ $value | humanizeDuration }} behind.'
           description: Its consumers see stale data.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachChangefeedBehind.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachChangefeedBehind.md'
 
       - alert: CockroachChangefeedPaused
         expr: sum by (cluster) (jobs_changefeed_currently_paused) > 0
@@ -294,13 +306,13 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: changefeeds have been paused for an hour: {{ $value | humanize }}.'
           description: A paused changefeed prevents garbage collection of old row versions.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachChangefeedPaused.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachChangefeedPaused.md'
 
       # Without these metrics none of the alerts above can fire.
       - alert: CockroachMetricsMissing
         expr: >-
           group by (cluster) (faultline_up)
-          unless (group by (cluster) (liveness_livenodes) or cluster:faultline_verdict:unavailable)
+          unless on (cluster) (liveness_livenodes or cluster:faultline_verdict:unavailable)
         for: 15m
         keep_firing_for: 5m
         labels:
@@ -308,4 +320,52 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: Prometheus has no metrics from the nodes themselves.'
           description: Alerts on disks, certificates, backups and SQL do not fire. Check the scrape job of the nodes.
-          runbook_url: '{{ $externalLabels.runbooks }}/CockroachMetricsMissing.md'
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachMetricsMissing.md'
+
+      # A node that is live is matched by its address. Its id will do unless the label is shared, because with
+      # --locality-advertise-addr the exporter knows another address. Without the metric node_id, only the target can be named.
+      - alert: CockroachNodeNotScraped
+        expr: >-
+          group by (cluster, cluster_id, node_id, address, locality_region) (node:faultline_node_info:group)
+          and on (cluster, cluster_id, node_id) node:faultline_node_liveness:trusted{state="live"} == 1
+          and on (cluster) node:node_id:scraped
+          unless on (cluster, node_id, address) node:node_id:scraped
+          unless on (cluster, node_id) (node:node_id:scraped unless on (cluster) last_over_time(cluster:faultline_cluster_info:shared[3d]))
+          or up == 0 and on (cluster, job) liveness_livenodes
+          and on (cluster) count by (cluster) (liveness_livenodes) < max by (cluster) (faultline_cluster_nodes_up)
+          unless on (cluster) node:node_id:scraped
+        for: 10m
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+          chaos_expected: node
+        annotations:
+          summary: '{{ $labels.cluster }}: Prometheus has no metrics from {{ if $labels.address }}n{{ $labels.node_id }} ({{ $labels.address }}), which is live{{ else }}the node {{ $labels.instance }}{{ end }}.'
+          description: Alerts on its disks, certificates and clock cannot fire. Check that it is a target of the nodes' scrape job, and the error of that target.
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachNodeNotScraped.md'
+
+      # How many of the metrics that the rules read a node has. Those that some healthy nodes lack are left out: the certificates, the
+      # licence and paused changefeeds. tests/alerts/coverage.py checks this list and the one below.
+      - record: instance:cockroachdb_metrics:count
+        expr: >-
+          count by (cluster, job, instance) (group by (cluster, job, instance, __name__) (
+            {__name__=~"build_timestamp|capacity|capacity_available|capacity_used|changefeed_failures|changefeed_max_behind_nanos|clock_offset_meannanos|intentcount|kv_replica_circuit_breaker_num_tripped_replicas|liveness_heartbeatlatency_count|liveness_heartbeatlatency_sum|liveness_livenodes|node_id|ranges_unavailable|ranges_underreplicated|requests_slow_raft|rocksdb_read_amplification|schedules_BACKUP_failed|sql_failure_count|sql_query_count|sql_service_latency_bucket|storage_disk_slow|storage_write_stalls|sys_cpu_combined_percent_normalized|sys_fd_open|sys_fd_softlimit"}
+          ))
+          and on (cluster, job, instance) {__name__=~"liveness_livenodes|ranges_underreplicated"}
+
+      - alert: CockroachMetricsIncomplete
+        expr: min by (cluster, job) (instance:cockroachdb_metrics:count) < 26
+        for: 15m
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.cluster }}: the scrape job {{ $labels.job }} lacks metrics of the nodes that alerts need.'
+          description: >-
+            The job must scrape /_status/vars, and keep these metrics.
+            {{- with printf "bottomk(1, instance:cockroachdb_metrics:count{cluster=%q,job=%q})" $labels.cluster $labels.job | query }}
+            {{- $instance := . | first | label "instance" }} Missing from {{ $instance }}:
+            {{- range args "build_timestamp" "capacity" "capacity_available" "capacity_used" "changefeed_failures" "changefeed_max_behind_nanos" "clock_offset_meannanos" "intentcount" "kv_replica_circuit_breaker_num_tripped_replicas" "liveness_heartbeatlatency_count" "liveness_heartbeatlatency_sum" "liveness_livenodes" "node_id" "ranges_unavailable" "ranges_underreplicated" "requests_slow_raft" "rocksdb_read_amplification" "schedules_BACKUP_failed" "sql_failure_count" "sql_query_count" "sql_service_latency_bucket" "storage_disk_slow" "storage_write_stalls" "sys_cpu_combined_percent_normalized" "sys_fd_open" "sys_fd_softlimit" }}
+            {{- if not (printf "%s{cluster=%q,job=%q,instance=%q}" . $labels.cluster $labels.job $instance | query) }} {{ . }}{{ end }}
+            {{- end }}.{{ end }}
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/CockroachMetricsIncomplete.md'

@@ -5,9 +5,10 @@ groups:
     rules:
       - alert: FaultlineSurvivalGoalMissed
         expr: >-
-          max by (cluster, database, level) (faultline_database_survives{level="zone"}) == 0
-          and on (cluster)
-          max by (cluster) (faultline_cluster_nodes_up) >= max by (cluster) (faultline_cluster_nodes_expected)
+          min by (cluster, database, level) (
+            faultline_database_survives{level="zone"} == 0
+            and on (cluster, job, instance) faultline_cluster_nodes_up >= faultline_cluster_nodes_expected
+          )
         for: 1h
         keep_firing_for: 5m
         labels:
@@ -15,4 +16,4 @@ groups:
         annotations:
           summary: "Database {{ $labels.database }} of {{ $labels.cluster }} would not survive the loss of one {{ $labels.level }}."
           description: All nodes are up, and some ranges have had too many voters in one failure domain for an hour. `faultline survival` lists them.
-          runbook_url: "{{ $externalLabels.runbooks }}/FaultlineSurvivalGoalMissed.md"
+          runbook_url: '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}/FaultlineSurvivalGoalMissed.md'

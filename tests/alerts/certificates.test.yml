@@ -23,3 +23,9 @@ tests:
         eval_time: 27d18h
         exp_samples:
           - {labels: '{instance="n2"}', value: 1}
+      # n3 was last seen with over 30 days left 28 days ago, which is longer than Prometheus keeps samples.
+      - expr: group by (instance) (ALERTS{alertname="CockroachCertificateExpires",alertstate="firing",certificate="ui"})
+        eval_time: 38d
+        exp_samples:
+          - {labels: '{instance="n2"}', value: 1}
+          - {labels: '{instance="n3"}', value: 1}

@@ -293,7 +293,8 @@ tests:
       - {series: 'faultline_up{cluster="prod",instance="e"}', values: '1x1600'}
       - {series: 'liveness_livenodes{cluster="prod",instance="n1:8080"}', values: '3x1600'}
     promql_expr_test:
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[30h]))
+      # These two are about the series that this case leaves out.
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[30h]))
         eval_time: 26h
         exp_samples: []
 

@@ -8,13 +8,68 @@ import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 RULES = [ROOT / "prometheus/rules" / name for name in ("faultline.rules.yml", "cockroachdb.rules.yml", "survival.rules.yml")]
+RUNBOOKS = '{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}'
+KEYWORDS = {"and", "or", "unless", "bool", "offset"}
+NOT_OF_EVERY_NODE = r".*:|faultline_|apiserver_|ALERTS$|up$|security_certificate_|seconds_until_|jobs_changefeed_"
+INTERVAL_MAX, RETENTION = 120, 15 * 86400
 ALL_ALERTS = re.compile(r'ALERTS\{alertstate="firing"[,}]')
+# Alerts and recording rules, in the order in which Prometheus evaluates them.
+ALL_RULES = [rule for path in RULES for group in yaml.safe_load(path.read_text())["groups"] for rule in group["rules"]]
 
 
-def rules():
-    for path in RULES:
-        for group in yaml.safe_load(path.read_text())["groups"]:
-            yield from (rule for rule in group["rules"] if "alert" in rule)
+def metrics_in(expr):
+    bare = re.sub(r'"[^"]*"|\{[^}]*\}|\[[^]]*\]|\b(by|without|on|ignoring|group_left) \([^)]*\)', " ", expr)
+    return [name for name in re.findall(r"\b[a-zA-Z_][\w:]*\b(?![\w:]| *\()", bare) if name not in KEYWORDS]
+
+
+def scraped_metrics_in(expr, seen=()):
+    """Patterns of the metrics that an expression reads, also through recording rules."""
+    yield from re.findall(r'__name__=~"([^"]*)"', expr)
+    definitions = {rule["record"]: rule["expr"] for rule in ALL_RULES if "record" in rule}
+    for name in metrics_in(expr):
+        if name not in definitions:
+            yield name
+        elif name not in seen:
+            yield from scraped_metrics_in(definitions[name], (*seen, name))
+
+
+def seconds(duration):
+    return int(duration[:-1]) * {"s": 1, "m": 60, "h": 3600, "d": 86400}[duration[-1]]
+
+
+def silent_failures():
+    """Ways in which a rule never fires, or fires wrongly. prometheus/README.md relates them to the checks of pint."""
+    recorded = set()
+    for rule in ALL_RULES:
+        name, expr = rule.get("alert") or rule["record"], rule["expr"]
+        recorded.add(name)
+        for metric in metrics_in(expr):
+            if ":" in metric and metric not in recorded:
+                yield f"{name}: {metric} must be recorded above it"
+        for window in re.findall(r"\[(\d+[smhd])[]:]", expr):
+            if not 2 * INTERVAL_MAX < seconds(window) <= RETENTION:
+                yield f"{name}: the window {window} must hold two scrapes, and lie within the default retention"
+        if seconds(rule.get("for", "1d")) <= INTERVAL_MAX:
+            yield f"{name}: one sample can last for its `for`"
+        if "absent" in expr and "for" not in rule:
+            yield f"{name}: fires before the first scrape without a `for`"
+        if "$externalLabels" in str(rule).replace(RUNBOOKS, ""):
+            yield f"{name}: must not need an external label"
+        if set(rule.get("labels", ())) - {"severity", "chaos_expected"}:
+            yield f"{name}: must set no label but severity and chaos_expected"
+
+
+def incomplete_lists():
+    """The two alerts about missing metrics count what their texts name, and the nodes' list is what the rules read."""
+    by_name = {rule.get("alert") or rule["record"]: rule for rule in ALL_RULES}
+    for alert, counter in (("FaultlineMetricsMissing",) * 2, ("CockroachMetricsIncomplete", "instance:cockroachdb_metrics:count")):
+        named = set(re.findall(r'"(\w+)"', re.search(r"range args (.*?)}}", by_name[alert]["annotations"]["description"])[1]))
+        prefix, names = re.search(r'__name__=~"(\w+\()?([\w|]+)', by_name[counter]["expr"]).groups("")
+        if named != {prefix.rstrip("(") + one for one in names.split("|")} or f"< {len(named)}" not in by_name[alert]["expr"]:
+            yield f"{alert}: its text, its expression and its number must have the same metrics"
+    read = {name for rule in ALL_RULES for name in metrics_in(rule["expr"]) if not re.match(NOT_OF_EVERY_NODE, name)}
+    for name in sorted(read ^ named):
+        yield f"CockroachMetricsIncomplete: must list {name} exactly if a rule reads it"
 
 
 def cases():
@@ -30,12 +85,9 @@ def cases():
 
 
 def main_metric(expr, known):
-    """The first metric of an expression that a test has. A name that ends with _ stands for a group."""
-    for word in re.findall(r"[a-zA-Z_]+", expr):
-        found = {name for name in known if name == word or (word.endswith("_") and name.startswith(word))}
-        if found:
-            return found
-    return set()
+    """The first metric behind an expression that a test has."""
+    matches = ({name for name in known if re.fullmatch(pattern, name)} for pattern in scraped_metrics_in(expr))
+    return next(filter(None, matches), set())
 
 
 def text_problems(rule):
@@ -47,8 +99,8 @@ def text_problems(rule):
         yield f"{name}: the summary must name the cluster"
     if "node_id" in rule["expr"] and "$labels.node_id" not in summary and "node_id" in rule["expr"].split(")")[0]:
         yield f"{name}: the summary must name the node"
-    if annotations.get("runbook_url") != f"{{{{ $externalLabels.runbooks }}}}/{name}.md":
-        yield f"{name}: runbook_url must be {{{{ $externalLabels.runbooks }}}}/{name}.md"
+    if annotations.get("runbook_url") != f"{RUNBOOKS}/{name}.md":
+        yield f"{name}: runbook_url must be {RUNBOOKS}/{name}.md"
     if not (ROOT / f"docs/runbooks/{name}.md").is_file():
         yield f"{name}: docs/runbooks/{name}.md is missing"
 
@@ -63,7 +115,9 @@ def jobs_without_cluster():
 
 def problems():
     yield from jobs_without_cluster()
-    tested, alerts = list(cases()), list(rules())
+    yield from silent_failures()
+    yield from incomplete_lists()
+    tested, alerts = list(cases()), [rule for rule in ALL_RULES if "alert" in rule]
     names, known = {rule["alert"] for rule in alerts}, set().union(*(metrics for *_, metrics in tested))
     for rule in alerts:
         name = rule["alert"]

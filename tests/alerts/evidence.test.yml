@@ -1,5 +1,6 @@
 # Good news needs evidence: only an exporter with a new snapshot and a settled verdict contradicts
-# another. Each case asks for every alert that has fired in it.
+# another. Each case asks for every alert that has fired in it, except the one about the metrics that
+# these cases leave out.
 rule_files:
   - ../../prometheus/rules/faultline.rules.yml
 
@@ -9,6 +10,12 @@ tests:
   - name: a second exporter that is stuck on an old snapshot does not silence the page
     interval: 15s
     input_series:
+      - &a_has_the_id
+        series: 'faultline_cluster_info{cluster="prod",cluster_id="p",instance="a",job="j"}'
+        values: "1x130"
+      - &b_has_the_id
+        series: 'faultline_cluster_info{cluster="prod",cluster_id="p",instance="b",job="j"}'
+        values: "1x130"
       - &a_sees_an_outage
         series: 'faultline_verdict{cluster="prod",state="unavailable",instance="a",job="j"}'
         values: "0x8 1x80"
@@ -22,7 +29,7 @@ tests:
         series: 'faultline_snapshot_timestamp_seconds{cluster="prod",instance="b",job="j"}'
         values: "0+15x4 60x125"
     promql_expr_test: &one_page
-      - expr: &fired count by (alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: &fired count by (alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!="FaultlineMetricsMissing"}[2h]))
         eval_time: 6m
         exp_samples:
           - { labels: '{alertname="FaultlineClusterUnavailable",severity="critical"}', value: 1 }
@@ -44,6 +51,8 @@ tests:
   - name: the page also comes if its clock is an hour ahead
     interval: 15s
     input_series:
+      - *a_has_the_id
+      - *b_has_the_id
       - *a_sees_an_outage
       - *a_is_new
       - *b_says_available
@@ -54,6 +63,8 @@ tests:
   - name: nor does one that is only settling
     interval: 15s
     input_series:
+      - *a_has_the_id
+      - *b_has_the_id
       - *a_sees_an_outage
       - *a_is_new
       - &b_is_settling
@@ -66,7 +77,7 @@ tests:
 
   - name: one with a new snapshot does, and the first is a ticket
     interval: 15s
-    input_series: [*a_sees_an_outage, *a_is_new, *b_says_available, *b_is_new]
+    input_series: [*a_has_the_id, *b_has_the_id, *a_sees_an_outage, *a_is_new, *b_says_available, *b_is_new]
     promql_expr_test: &one_blind_exporter
       - expr: *fired
         eval_time: 15m
@@ -76,6 +87,8 @@ tests:
   - name: a stuck exporter does not hide a node that is down, nor that the forecast is missing
     interval: 15s
     input_series:
+      - *a_has_the_id
+      - *b_has_the_id
       - *a_is_new
       - *b_is_stuck
       - series: 'faultline_node_liveness{cluster="prod",node_id="2",state="dead",instance="a",job="j"}'
@@ -96,6 +109,8 @@ tests:
   - name: nor that no node can be lost
     interval: 15s
     input_series:
+      - *a_has_the_id
+      - *b_has_the_id
       - *a_is_new
       - *b_is_stuck
       - *b_can_lose_one
@@ -147,6 +162,8 @@ tests:
   - name: an exporter that stays unsettled while another sees the cluster work is the ticket
     interval: 15s
     input_series:
+      - *a_has_the_id
+      - *b_has_the_id
       - *b_is_settling
       - series: 'faultline_verdict{cluster="prod",state="available",instance="a",job="j"}'
         values: "1x90"

@@ -1,4 +1,5 @@
 # What looks like a problem and is none. tests/alerts/situations.test.yml has more of both.
+# A case has only the series that it is about, so it ignores the two alerts about missing metrics.
 rule_files:
   - ../../prometheus/rules/faultline.rules.yml
   - ../../prometheus/rules/cockroachdb.rules.yml
@@ -14,7 +15,7 @@ tests:
       - series: 'faultline_node_liveness{cluster="prod",node_id="2",state="decommissioned",instance="e:8095",job="faultline"}'
         values: '0x2 1x82'
     promql_expr_test: &nothing_fired
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 20m
         exp_samples: []
 
@@ -105,7 +106,7 @@ tests:
         values: '3x80'
     promql_expr_test: *nothing_fired
 
-  - name: a CockroachDB node that cannot be scraped, and other targets
+  - name: a CockroachDB node that cannot be scraped, but is not known to be live
     interval: 15s
     input_series:
       - series: 'up{cluster="prod",instance="n2:8080",job="cockroachdb"}'
@@ -154,7 +155,7 @@ tests:
       - series: 'faultline_probe_success{cluster="prod",node_id="3",operation="write",instance="e:8095",job="faultline"}'
         values: '1x240'
     promql_expr_test:
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 60m
         exp_samples: []
 

@@ -1,4 +1,5 @@
 # What people on call meet, and what must reach them. Each case asks for every alert that has fired in it, so that one too many fails too.
+# A case has only the series that it is about, so it ignores the two alerts about missing metrics.
 rule_files:
   - ../../prometheus/rules/faultline.rules.yml
   - ../../prometheus/rules/cockroachdb.rules.yml
@@ -37,7 +38,7 @@ tests:
       - series: 'faultline_node_liveness{cluster="prod",node_id="2",state="live",instance="e:8095",job="faultline"}'
         values: '1x9 0x6 1x143'
     promql_expr_test: &nothing_fired
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!="FaultlineFaultActive"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineFaultActive|FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 20m
         exp_samples: []
 
@@ -62,7 +63,7 @@ tests:
       - series: 'faultline_node_liveness{cluster="staging",node_id="2",state="live",instance="e:8095",job="faultline"}'
         values: '1x3 0x82 1x147'
     promql_expr_test:
-      - expr: count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (alertname) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 40m
         exp_samples:
           - {labels: '{alertname="FaultlineFaultActive"}', value: 1}
@@ -91,7 +92,7 @@ tests:
       - series: 'faultline_node_liveness{cluster="prod",node_id="2",state="live",instance="e:8095",job="faultline"}'
         values: 1 0 1 1 0 1 0 1 1 0 1 1 0 1 0 1 1 0 1 1 0 1 0 1 1 0 1 1 0 1 0 1 1 0 1 1 0 1 0 1
     promql_expr_test: &one_ticket_for_flapping
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 10m
         exp_samples:
           - {labels: '{cluster="prod",alertname="FaultlineNodeFlapping",severity="warning"}', value: 1}
@@ -108,10 +109,10 @@ tests:
       - series: 'faultline_verdict_can_lose_nodes{cluster="prod",instance="e:8095",job="faultline"}'
         values: '0x39'
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"} unless on (cluster, node_id) ALERTS{alertname="FaultlineNodeFlapping",alertstate="firing"}
+      - expr: ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"} unless on (cluster, node_id) ALERTS{alertname="FaultlineNodeFlapping",alertstate="firing"}
         eval_time: 10m
         exp_samples: []
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"})
         eval_time: 4m
         exp_samples:
           - {labels: '{alertname="FaultlineNodeFlapping"}', value: 1}
@@ -124,7 +125,7 @@ tests:
       - series: 'faultline_verdict{cluster="prod",state="degraded",instance="e:8095",job="faultline"}'
         values: '0x4 1x40'
     promql_expr_test:
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 10m
         exp_samples:
           - {labels: '{cluster="prod",alertname="FaultlineNodesPartitioned",severity="critical"}', value: 1}
@@ -143,7 +144,7 @@ tests:
       - series: 'faultline_verdict{cluster="prod",state="available",instance="e:8095",job="faultline"}'
         values: '1x64'
     promql_expr_test:
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 15m
         exp_samples:
           - {labels: '{cluster="prod",alertname="FaultlineNodeWritesFail",severity="warning"}', value: 1}
@@ -156,7 +157,7 @@ tests:
       - series: 'faultline_verdict{cluster="prod",state="degraded",instance="e:8095",job="faultline"}'
         values: 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1 0 0 1 1
     promql_expr_test: &one_page_that_stays
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 15m
         exp_samples:
           - {labels: '{cluster="prod",alertname="FaultlineClusterUnavailable",severity="critical"}', value: 1}
@@ -196,11 +197,11 @@ tests:
       - series: 'faultline_probe_writes_lost_total{cluster="prod",instance="e:8095",job="faultline"}'
         values: '0x4 3x8 stale _x3 0x400'
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}
         eval_time: 30m
         exp_samples:
           - {labels: '{__name__="ALERTS",cluster="prod",alertname="FaultlineWritesLost",alertstate="firing",severity="critical"}', value: 1}
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}
         eval_time: 1m
         exp_samples: []
 
@@ -218,7 +219,7 @@ tests:
       - series: 'liveness_livenodes{cluster="prod",instance="n1:8080",job="cockroachdb"}'
         values: '3x64'
     promql_expr_test:
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 15m
         exp_samples:
           - {labels: '{cluster="prod",alertname="FaultlineExporterDown",severity="warning"}', value: 1}
@@ -226,6 +227,12 @@ tests:
   - name: one of two exporters is cut off from the nodes, a ticket
     interval: 15s
     input_series:
+      - &a_has_the_id
+        series: 'faultline_cluster_info{cluster="prod",cluster_id="p",instance="a:8095",job="faultline"}'
+        values: '1x64'
+      - &b_has_the_id
+        series: 'faultline_cluster_info{cluster="prod",cluster_id="p",instance="b:8095",job="faultline"}'
+        values: '1x64'
       - series: 'faultline_verdict{cluster="prod",state="unreachable",instance="a:8095",job="faultline"}'
         values: '0x4 1x60'
       - series: 'faultline_verdict{cluster="prod",state="available",instance="a:8095",job="faultline"}'
@@ -247,7 +254,7 @@ tests:
       - series: 'faultline_probe_success{cluster="prod",node_id="1",operation="write",instance="b:8095",job="faultline"}'
         values: '1x64'
     promql_expr_test:
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 15m
         exp_samples:
           - {labels: '{cluster="prod",alertname="FaultlineExporterBlind",severity="warning"}', value: 1}
@@ -268,7 +275,7 @@ tests:
       - series: 'liveness_livenodes{cluster="prod",instance="n1:8080",job="cockroachdb"}'
         values: '3x64'
     promql_expr_test:
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 15m
         exp_samples:
           - {labels: '{cluster="prod",alertname="FaultlineExporterBlind",severity="warning"}', value: 1}
@@ -285,7 +292,7 @@ tests:
       - series: 'liveness_livenodes{cluster="prod",instance="n1:8080",job="cockroachdb"}'
         values: '3x2 stale _x19'
     promql_expr_test:
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 15m
         exp_samples:
           - {labels: '{cluster="prod",alertname="FaultlineClusterUnavailable",severity="critical"}', value: 1}
@@ -293,6 +300,8 @@ tests:
   - name: a real outage that two exporters see is one page
     interval: 15s
     input_series:
+      - *a_has_the_id
+      - *b_has_the_id
       - series: 'faultline_verdict{cluster="prod",state="unavailable",instance="a:8095",job="faultline"}'
         values: '0x4 1x60'
       - series: 'faultline_verdict{cluster="prod",state="available",instance="a:8095",job="faultline"}'
@@ -327,7 +336,7 @@ tests:
       - series: 'liveness_livenodes{cluster="test",instance="t1:8080",job="cockroachdb"}'
         values: '3x64'
     promql_expr_test:
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 15m
         exp_samples:
           - {labels: '{cluster="prod",alertname="FaultlineClusterNotMonitored",severity="critical"}', value: 1}
@@ -381,12 +390,14 @@ tests:
     input_series:
       - series: 'faultline_up{instance="e:8095",job="faultline"}'
         values: '1x40 stale'
+      - series: 'faultline_verdict{state="available",instance="e:8095",job="faultline"}'
+        values: '1x40 stale'
       - series: 'faultline_up{cluster="prod",instance="e:8095",job="faultline"}'
         values: '_x41 1x60'
       - series: 'liveness_livenodes{cluster="prod",instance="n1:8080",job="cockroachdb"}'
         values: '3x101'
     promql_expr_test:
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 25m
         exp_samples:
           - {labels: '{alertname="FaultlineClusterLabelMissing",severity="warning"}', value: 1}
@@ -401,7 +412,7 @@ tests:
       - series: 'liveness_livenodes{cluster="prod",instance="n1:8080",job="cockroachdb"}'
         values: '3x101'
     promql_expr_test:
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 15m
         exp_samples:
           - {labels: '{alertname="FaultlineClusterNotMonitored",severity="critical"}', value: 1}
@@ -439,7 +450,7 @@ tests:
       - series: 'faultline_node_liveness{cluster="prod",node_id="17",state="dead",instance="e:8095",job="faultline"}'
         values: '0x24 1x60'
     promql_expr_test:
-      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing"}[2h]))
+      - expr: count by (cluster, alertname, severity) (last_over_time(ALERTS{alertstate="firing",alertname!~"FaultlineMetricsMissing|CockroachMetricsIncomplete"}[2h]))
         eval_time: 20m
         exp_samples:
           - {labels: '{cluster="prod",alertname="FaultlineNodeDown",severity="warning"}', value: 1}

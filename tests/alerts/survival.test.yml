@@ -8,6 +8,8 @@ tests:
       - {series: 'faultline_database_survives{cluster="prod",database="shop",level="zone"}', values: '0x90'}
       - {series: 'faultline_database_survives{cluster="prod",database="bank",level="zone"}', values: '1x90'}
       - {series: 'faultline_database_survives{cluster="prod",database="bank",level="region"}', values: '0x90'}
+      # Another cluster with the same label has a database of the same name.
+      - {series: 'faultline_database_survives{cluster="prod",instance="staging",database="shop",level="zone"}', values: '1x90'}
       - {series: 'faultline_cluster_nodes_up{cluster="prod"}', values: '9x90'}
       - {series: 'faultline_cluster_nodes_expected{cluster="prod"}', values: '9x90'}
     alert_rule_test:

@@ -151,7 +151,7 @@ tests:
         exp_alerts:
           - exp_labels: {chaos_expected: "cluster", cluster: "stalled", severity: "warning"}
             exp_annotations:
-              description: 'The exporter does not know where the replicas are. Do not stop any other node.'
+              description: 'The exporter cannot tell which ranges would lose quorum, and `faultline status` says why. Do not stop any other node.'
               runbook_url: 'https://runbooks.example/FaultlineForecastMissing.md'
               summary: 'stalled: a node is down, and it is unknown whether the cluster can lose another.'
       - eval_time: 20m

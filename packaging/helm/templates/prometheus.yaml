@@ -78,7 +78,7 @@ spec:
 {{- $runbooks = $runbooks | default (printf "{{ or $externalLabels.runbooks \"http://%s/runbooks\" }}" .Values.page.host) }}
 {{- $groups := list }}
 {{- range $file := .Values.prometheusRule.nodes | default false | ternary (list "faultline" "cockroachdb") (list "faultline") }}
-{{- $rules := printf "files/%s.rules.yml" $file | $.Files.Get | replace "{{ $externalLabels.runbooks }}" $runbooks | fromYaml }}
+{{- $rules := printf "files/%s.rules.yml" $file | $.Files.Get | replace `{{ or $externalLabels.runbooks "http://localhost:8088/runbooks" }}` $runbooks | fromYaml }}
 {{- $groups = concat $groups $rules.groups }}
 {{- end }}
 ---

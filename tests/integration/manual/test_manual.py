@@ -107,7 +107,8 @@ def test_every_link_that_the_product_prints_works():
     programs = text_of("*.cpp", "*.hpp", "*.def", "dashboard/src", ":!tests")
     files = text_of("packaging/helm/templates", "prometheus/rules", "grafana/dashboards")
     text = re.sub(r"^\s*(//|#).*", "", f"{programs}\n{files}", flags=re.M)
-    printed = set(PAGE.findall(text.replace("{{ $externalLabels.runbooks }}", "docs/runbooks")))
+    text = text.replace('"http://localhost:8088/runbooks" }}', "docs/runbooks")
+    printed = set(PAGE.findall(text))
     assert {"docs/KUBERNETES.md", "docs/runbooks/CockroachDiskFull.md"} <= printed
     assert broken(printed) == set()
 

@@ -13,21 +13,25 @@ RULES = {rule["alert"]: rule for name in ("faultline", "cockroachdb")
          for group in yaml.safe_load((ROOT / f"prometheus/rules/{name}.rules.yml").read_text())["groups"]
          for rule in group["rules"] if "alert" in rule}
 
+# "k8s/s" is the cluster with the id s under the label k8s.
 SOURCES = [("FaultlineFaultActive", "staging", 2), ("FaultlineFaultActive", "lab", 2), ("FaultlineClusterUnavailable", "down", None), ("FaultlineNodeFlapping", "prod", 5),
-           ("FaultlineExporterDown", "prod", None), ("FaultlineClusterNotMonitored", "dark", None)]
+           ("FaultlineExporterDown", "prod", None), ("FaultlineClusterNotMonitored", "dark", None),
+           ("FaultlineClusterUnavailable", "k8s/s", None), ("FaultlineNodeFlapping", "k8s/q", 4)]
 MUTED = [("FaultlineNodeDown", "staging", 2), ("FaultlineNodeFlapping", "staging", 2), ("FaultlineNodesPartitioned", "staging", None),
          ("CockroachStatementsSlow", "staging", None), ("FaultlineNodeDown", "down", 1), ("CockroachRequestsStuck", "down", None),
-         ("FaultlineNodeDown", "prod", 5)]
+         ("FaultlineNodeDown", "prod", 5), ("FaultlineLocalityDown", "k8s/s", None), ("CockroachRequestsStuck", "k8s", None)]
 # Another node, another cluster, or nothing that a fault or an outage explains.
 HEARD = [("FaultlineNodeDown", "staging", 3), ("FaultlineNodeDown", "prod", 2), ("FaultlineNodesPartitioned", "prod", None),
          ("FaultlineClusterUnavailable", "lab", None), ("FaultlineWritesLost", "staging", None), ("CockroachDiskFull", "down", None),
-         ("FaultlineNodeDown", "dark", 1)]
+         ("FaultlineNodeDown", "dark", 1), ("FaultlineRedundancyLost", "k8s/p", None), ("FaultlineNodeDown", "k8s/p", 4)]
 
 
 def labels(alert):
     """As Prometheus would send them: with the labels of the rule."""
     name, cluster, node = alert
-    return {"alertname": name, "cluster": cluster, **RULES[name]["labels"], **({"node_id": str(node)} if node else {})}
+    cluster, _, cluster_id = cluster.partition("/")
+    optional = {"node_id": str(node or ""), "cluster_id": cluster_id}
+    return {"alertname": name, "cluster": cluster, **RULES[name]["labels"], **{key: value for key, value in optional.items() if value}}
 
 
 @pytest.fixture(scope="module")

@@ -21,7 +21,12 @@ RULES = [ROOT / "prometheus/rules/demo.rules.yml", ROOT / "prometheus/rules/cock
 MAY_BE_EMPTY = {"annotation Availability lost"}
 # Series that exist only while there is something to say, and those of nodes with certificates or of newer releases.
 MAY_BE_ABSENT = {"faultline_fault_overdue", 'faultline_up{cluster=""}', "jobs_changefeed_currently_paused",
-                 "security_certificate_expiration_ui"}
+                 "security_certificate_expiration_ui", "security_certificate_expiration", "faultline_node_reserved",
+                 '{__name__=~"security_certificate_expiration_.+",__name__!="security_certificate_expiration_client"}',
+                 "faultline_certificate_expiry_timestamp_seconds", "faultline_certificate_lifetime_seconds",
+                 "faultline_web_certificate_expiry_timestamp_seconds", "faultline_web_certificate_lifetime_seconds",
+                 'ALERTS{alertname="FaultlineRedundancyLost",alertstate="firing"}',
+                 'ALERTS{alertname=~"FaultlineRedundancyLost|FaultlineLocalityDown",alertstate="firing"}'}
 # These exist only in Kubernetes, where tests/pods checks their names and labels.
 OF_THE_GATE = re.compile(r"faultline_gate_|apiserver_admission_")
 NOT_METRICS = {"and", "or", "unless", "bool", "time", "offset"}
@@ -44,9 +49,10 @@ def alert_queries():
 
 def selectors(expr):
     """The metrics of an expression with their labels, without what rules have recorded."""
-    without_labels = re.sub(r" (by|on|ignoring) \([^)]*\)", "", expr)
-    for name, labels in re.findall(r'(?<![\w":$])([a-zA-Z]\w*)(\{[^}]*\})?(?![\w(:"])(?! \()', without_labels):
-        if name not in NOT_METRICS and not OF_THE_GATE.match(name):
+    without_labels = re.sub(r" (by|without|on|ignoring|group_left) \([^)]*\)", "", expr)
+    # A text, a window, a number or a call is matched only to skip it.
+    for name, labels in re.findall(r'"[^"]*"|\[[^]]*\]|\d\w*|\w+ ?\(|([a-zA-Z][\w:]*|(?=\{))(\{[^}]*\})?', without_labels):
+        if name + labels and ":" not in name and name not in NOT_METRICS and not OF_THE_GATE.match(name):
             yield name + labels
 
 
@@ -61,7 +67,7 @@ class Prometheus:
             shutil.copy(path, directory)
         config = directory / "prometheus.yml"
         config.write_text(yaml.safe_dump({
-            "global": {"scrape_interval": "1s", "evaluation_interval": "1s", "external_labels": {"runbooks": "https://runbooks.example"}},
+            "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
             "rule_files": [path.name for path in RULES],
             "scrape_configs": [
                 {"job_name": "any", "static_configs": [{"targets": [exporter], "labels": {"cluster": "test"}}]},
