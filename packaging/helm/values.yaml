@@ -1,7 +1,7 @@
 # The defaults match CockroachDB's own chart: `helm install cockroachdb cockroachdb/cockroachdb`.
 cockroachdb:
-  # Value of the label `cluster` in all metrics.
-  cluster: cockroachdb
+  # Value of the label `cluster` in all metrics. Each cluster needs its own. Default: NAMESPACE/RELEASE.
+  cluster: ""
   # Namespace of the nodes. Default: the namespace of this release.
   namespace: ""
   # SQL addresses. The other nodes are found through gossip. The default is looked up in `namespace`.
@@ -113,7 +113,7 @@ page:
 prometheus:
   # Its URL, such as http://prometheus-operated.monitoring:9090. Default: no alerts are read.
   address: ""
-  # Labels of this cluster's alerts, such as cluster="cockroachdb". Default: all alerts.
+  # Labels of this cluster's alerts, such as cluster="crdb/faultline". Default: all alerts.
   match: ""
   # Secret with its `username` and `password`.
   loginSecret: ""
@@ -130,7 +130,7 @@ prometheus:
 serviceMonitor:
   enabled: false
   interval: 15s
-  # Also scrape the nodes' own metrics. Turn it off if your Prometheus has them, with the label `cluster`.
+  # Also scrape the nodes' own metrics. Turn it off if your Prometheus has them, with the same label `cluster`.
   nodes: true
   # Scrapes the nodes without verifying their certificate. Prometheus cannot verify root's.
   nodesInsecureSkipVerify: false

@@ -296,7 +296,7 @@ def test_the_nodes_are_scraped_for_their_alerts():
     [plain] = monitor()["podMetricsEndpoints"]
     assert (plain["path"], plain["port"], plain.get("scheme")) == ("/_status/vars", "http", None)
     assert plain["params"] == {"cluster": ["system"], "visibility": ["all"]}
-    assert {"targetLabel": "cluster", "replacement": "cockroachdb"} in plain["relabelings"]
+    assert {"targetLabel": "cluster", "replacement": "tools/faultline"} in plain["relabelings"]
     [secure] = monitor("cockroachdb.certsSecret=client")["podMetricsEndpoints"]
     assert secure["scheme"] == "https"
     assert secure["tlsConfig"] == {
@@ -307,6 +307,26 @@ def test_the_nodes_are_scraped_for_their_alerts():
         "podMetricsEndpoints"
     ]
     assert secure["tlsConfig"]["ca"] == {"configMap": {"name": "ca", "key": "ca.crt"}}
+
+
+def test_each_release_has_its_own_cluster_label_on_all_that_it_scrapes():
+    def labels(release, namespace, *values):
+        values = [*MONITORING, "chaosd.enabled=true", *values]
+        done = helm("template", release, f"--namespace={namespace}", values=values)
+        specs = [one["spec"] for one in yaml.safe_load_all(done.stdout) if "Monitor" in one["kind"]]
+        assert len(specs) == 3
+        return {
+            rule["replacement"]
+            for spec in specs
+            for endpoint in spec.get("endpoints") or spec["podMetricsEndpoints"]
+            for rule in endpoint["relabelings"]
+            if rule["targetLabel"] == "cluster"
+        }
+
+    assert labels("faultline", "prod") == {"prod/faultline"}
+    assert labels("faultline", "staging") == {"staging/faultline"}
+    assert labels("second", "prod") == {"prod/second"}
+    assert labels("faultline", "prod", "cockroachdb.cluster=shop") == {"shop"}
 
 
 def test_the_installation_prints_what_the_guide_shows():

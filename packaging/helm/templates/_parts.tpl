@@ -46,6 +46,11 @@ app.kubernetes.io/component: {{ index . 1 }}
 {{ .Values.cockroachdb.namespace | default .Release.Namespace }}
 {{- end }}
 
+{{/* The value of the label `cluster`. The default differs for each release in a Kubernetes cluster. */}}
+{{- define "faultline.cluster" -}}
+{{ .Values.cockroachdb.cluster | default (printf "%s/%s" .Release.Namespace .Release.Name) }}
+{{- end }}
+
 {{- define "faultline.node-labels" -}}
 {{ .Values.cockroachdb.podLabels | default (dict "app.kubernetes.io/name" "cockroachdb") | toYaml }}
 {{- end }}

@@ -28,7 +28,7 @@ spec:
       relabelings:
         # Every alert rule needs it.
         - targetLabel: cluster
-          replacement: {{ $.Values.cockroachdb.cluster | quote }}
+          replacement: {{ include "faultline.cluster" $ | quote }}
 {{- end }}
 {{- end }}
 {{- if and .Values.serviceMonitor.enabled .Values.serviceMonitor.nodes }}
@@ -68,7 +68,7 @@ spec:
       {{- end }}
       relabelings:
         - targetLabel: cluster
-          replacement: {{ .Values.cockroachdb.cluster | quote }}
+          replacement: {{ include "faultline.cluster" . | quote }}
         # A pod keeps its name, and not its address.
         - sourceLabels: [__meta_kubernetes_pod_name]
           targetLabel: instance
