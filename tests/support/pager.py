@@ -9,7 +9,7 @@ import wire
 from cluster import HOST, ROOT, Daemon, free_ports
 
 
-def prometheus_of(exporter: Any) -> Any:
+def prometheus_of(exporter: Any, rules: str = "faultline") -> Any:
     """Returns a Prometheus that scrapes this exporter and its nodes. It is not started yet."""
     manual = (ROOT / "docs/PRODUCTION.md").read_text().replace("exporter:8095", exporter.address)
     jobs = yaml.safe_load(manual.partition("\nscrape_configs:\n")[2].partition("```")[0])
@@ -19,7 +19,7 @@ def prometheus_of(exporter: Any) -> Any:
     configuration = exporter.directory / f"{name}.yml"
     settings = {
         "global": {"scrape_interval": "5s", "evaluation_interval": "5s"},
-        "rule_files": [str(ROOT / "prometheus/rules/faultline.rules.yml")],
+        "rule_files": [str(ROOT / f"prometheus/rules/{rules}.rules.yml")],
         "scrape_configs": jobs,
     }
     configuration.write_text(json.dumps(settings))
