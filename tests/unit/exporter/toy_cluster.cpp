@@ -159,6 +159,22 @@ void ToyCluster::advance(milliseconds by) {
   }
 }
 
+void ToyCluster::take_steps(milliseconds duration,
+                            const std::function<void(milliseconds)>& advance_and_look) {
+  constexpr milliseconds kShortStep{200};
+  constexpr milliseconds kLongStep{1'000};
+  constexpr milliseconds kAtRestAfter =
+      kHeartbeat + kGossipForgets;  // What a change takes to show.
+  milliseconds quiet_for{0};
+  for (auto left = duration; left > milliseconds{0};) {
+    const bool is_at_rest = quiet_for >= kAtRestAfter && left > kLongStep;
+    const auto step = is_at_rest ? kLongStep : kShortStep;
+    advance_and_look(step);
+    quiet_for = events_.empty() ? quiet_for + step : milliseconds{0};
+    left -= step;
+  }
+}
+
 sources::GossipView ToyCluster::view_of(const Node& witness) const {
   sources::GossipView view{sql(witness.id),
                            witness.id,

@@ -44,14 +44,18 @@ class ToyCluster {
 
   /// poll, assemble, remember; the picture.
   const ClusterSnapshot& look();
-  /// Looks five times a second for so long, and once more.
-  const ClusterSnapshot& watch(std::chrono::milliseconds duration) {
-    for (auto left = duration; left > left.zero(); left -= std::chrono::milliseconds{200}) {
-      advance(std::chrono::milliseconds{200});
+  /// Looks again and again for so long, and once more.
+  const ClusterSnapshot& watch(milliseconds duration) {
+    take_steps(duration, [this](milliseconds step) {
+      advance(step);
       look();
-    }
+    });
     return look();
   }
+  /// Divides the duration into steps, and has `advance_and_look` take each. There are five a second
+  /// while events occur. After some seconds without one, they become as long as an exporter's at
+  /// rest.
+  void take_steps(milliseconds duration, const std::function<void(milliseconds)>& advance_and_look);
   [[nodiscard]] const std::vector<ClusterEvent>& last_events() const { return events_; }
 
   observe::Readings readings;  ///< Tests may bend them between `poll` and `assemble`.

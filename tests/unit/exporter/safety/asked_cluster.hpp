@@ -31,12 +31,12 @@ struct AskedCluster {
     if (bend) bend(all);
     toy.assemble();
   }
-  /// Advances the time, and reads the cluster every 200 ms.
+  /// Advances the time, and reads the cluster after each of the toy cluster's steps.
   void watch(milliseconds time) {
-    for (; time > 0ms; time -= 200ms) {
-      pass(200ms);
+    toy.take_steps(time, [this](milliseconds step) {
+      pass(step);
       read();
-    }
+    });
   }
   /// Returns the impact of stopping `nodes`, using only what has been read so far.
   Impact at_once(const std::vector<NodeId>& nodes) {
