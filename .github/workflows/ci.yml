@@ -146,7 +146,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        version: [v23.2.15, v25.4.11, v26.2.1, v26.4.1]
+        version: [v23.2.15, v25.4.21, v26.2.1, v26.4.1]
         part: [answers, capture, compose, states, scenarios]
     runs-on: ubuntu-24.04
     timeout-minutes: 240

@@ -38,6 +38,7 @@ compile_step(asan-oracle-build asan oracle NEEDS asan-build)
 compile_step(tsan-proxy-build tsan "faultline crdbsim faultline-exporter faultline-chaosd" NEEDS packages)
 compile_step(tsan-build tsan tests NEEDS packages)
 compile_step(fuzz-build fuzz fuzzers NEEDS packages)
+step(prometheus-3 ALONE COMMAND tests/integration/monitoring/build_prometheus)
 step(engine ENGINE NEEDS packages COMMAND tools/engine/base_image)
 step(engine-stop COMMAND tools/engine/dockerd stop build/docker)
 set_tests_properties(engine-stop PROPERTIES FIXTURES_CLEANUP engine)
@@ -132,6 +133,7 @@ pytest_steps(OPTIONS GROUP compose-from-source STARTS release ALONE ENGINE NEEDS
 
 # All other files. They come last, because a file gets the first step that names it.
 set(tier release)
+pytest_steps(OPTIONS GROUP integration STARTS release LOAD 100 NEEDS prometheus-3 FILES integration/monitoring/test_manual_configuration.py)
 # The chaosd of each stack takes the nodes of every stack for its targets, so only one stack runs at a time.
 pytest_steps(OPTIONS ${docker} AFTER tests/integration/docker/test_compose.py FILES integration/docker/test_compose_rebuilding.py)
 # The longest files are named, so that they begin first.
