@@ -88,8 +88,8 @@ Result<ClusterSnapshot> DirectSource::state() {
                                            !obstacle_in(*snapshot_).error.empty();
     if (is_over || clock_.steady() >= deadline) break;
     const auto waited = std::chrono::floor<milliseconds>(clock_.steady() - asked_);
-    if (waited >= kSilentWait && !std::exchange(was_said, true))
-      say(waiting_line(waited, "the cluster to list its nodes"));
+    if (waited < kSilentWait || std::exchange(was_said, true)) continue;
+    say(waiting_line(waited, is_listed() ? "more readings" : "the cluster to list its nodes"));
   }
   if (is_listed()) return *snapshot_;
   const auto obstacle = snapshot_ ? obstacle_in(*snapshot_) : SourceHealth{};

@@ -64,8 +64,11 @@ Result<SourcedState> state_of_exporter(Session& session) {
 
 /// An exporter of the URL's cluster knows more, so it is asked first. If it fails, the cluster is
 /// read even though the exporter was named: unlike an approval, a status needs no reservations.
-Result<SourcedState> state_at_url(SourceChoice& sources) {
+Result<SourcedState> state_at_url(SourceChoice& sources, bool& needs_headline) {
+  // Comparing the two clusters needs only their ids, and a sure headline can take seconds.
+  needs_headline = false;
   const auto chosen = sources.answering();
+  needs_headline = true;
   if (!chosen && exit_code_of(chosen.error()) == kUsage) return chosen.error();
   ClusterSource& source = chosen ? **chosen : *sources.direct();
   const auto state = source.state();
@@ -135,11 +138,13 @@ int show(const Session& session, bool watch, const ReadState& read) {
 }
 
 int show_at_url(Session& session, bool watch) {
-  const auto is_judged = [](const ClusterSnapshot& state, const observe::ImpactBasis& basis) {
+  bool needs_headline = false;
+  const auto is_enough = [&](const ClusterSnapshot& state, const observe::ImpactBasis& basis) {
+    if (!needs_headline) return true;
     return is_read(state, basis) && !state.judgement.headline.unsure;
   };
-  return session.context().ask(Asking::once, is_judged, [&](SourceChoice& sources) {
-    return show(session, watch, [&] { return state_at_url(sources); });
+  return session.context().ask(Asking::once, is_enough, [&](SourceChoice& sources) {
+    return show(session, watch, [&] { return state_at_url(sources, needs_headline); });
   });
 }
 
