@@ -34,7 +34,8 @@ def test_each_file_of_tests_is_in_one_step_of_test_all_or_of_soak_or_in_a_guest(
     by_ctest = [ROOT / "tests/promises", ROOT / "tests/captures"]
     runs = collections.Counter(path for folder in by_ctest for path in folder.glob("test_*.py"))
     steps = steps_of("quick|submission|release|soak").values()
-    last_words = {step["command"][-1] for step in steps if "sanitized-proxy" not in step["LABELS"]}
+    others = {"sanitized-proxy", "preparation"}
+    last_words = {step["command"][-1] for step in steps if others.isdisjoint(step["LABELS"])}
     for path in (ROOT / word for word in last_words if word.startswith("tests/")):
         runs.update(path.rglob("test_*.py") if path.is_dir() else [path])
     in_guests = re.findall(r"tests/guest/test_\w+\.py", (ROOT / "tests/guest/run").read_text())
